@@ -29,6 +29,13 @@
     <module>raft-storage-file</module>
     <module>raft-transport-http</module>
     <module>raft-testkit</module>
+    <module>raft-remote</module>
+    <module>raft-cli</module>
+    <module>integrations/raft-jackson</module>
+    <module>integrations/raft-micrometer</module>
+    <module>integrations/raft-sqlite</module>
+    <module>integrations/raft-rocksdb</module>
+    <module>integrations/raft-spring-boot-starter</module>
     <module>raft-examples</module>
     <module>benchmarks</module>
   </modules>
@@ -91,6 +98,41 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>raft-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-remote</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-jackson</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-sqlite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
