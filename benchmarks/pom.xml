@@ -36,6 +36,18 @@
       <artifactId>raft-transport-http</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-sqlite</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-remote</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
@@ -75,6 +87,46 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <artifactSet>
+            <excludes>
+              <exclude>org.rocksdb:rocksdbjni</exclude>
+              <exclude>org.xerial:sqlite-jdbc</exclude>
+            </excludes>
+          </artifactSet>
+        </configuration>
+      </plugin>
+      <!-- Jars with native code stay in target/lib: recompressing them would dominate the build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Class-Path>lib/rocksdbjni.jar lib/sqlite-jdbc.jar</Class-Path>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <id>libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <includeArtifactIds>rocksdbjni,sqlite-jdbc</includeArtifactIds>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
