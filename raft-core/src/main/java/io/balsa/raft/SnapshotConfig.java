@@ -13,6 +13,7 @@ public final class SnapshotConfig {
 
     private final long everyEntries;
     private final long everyBytes;
+    private final int minLogPercent;
     private final long trailingEntries;
     private final int chunkBytes;
     private final boolean hasChunkBytes;
@@ -22,6 +23,7 @@ public final class SnapshotConfig {
     private SnapshotConfig(Builder builder) {
         everyEntries = builder.everyEntries;
         everyBytes = builder.everyBytes;
+        minLogPercent = builder.minLogPercent;
         trailingEntries = builder.trailingEntries;
         chunkBytes = builder.chunkBytes;
         hasChunkBytes = builder.hasChunkBytes;
@@ -56,6 +58,15 @@ public final class SnapshotConfig {
     }
 
     /**
+     * For a database that {@linkplain DurableStateMachine#takesFullSnapshots takes full snapshots}: an automatic snapshot also
+     * waits until the applied entry bytes reach this percentage of the previous snapshot's size. Default 100; range 0 (no wait)
+     * to 1,000.
+     */
+    public int minLogPercent() {
+        return minLogPercent;
+    }
+
+    /**
      * How many entries compaction keeps behind a snapshot, so that a slightly lagging follower needs no snapshot.
      * Default 10,000.
      */
@@ -86,6 +97,7 @@ public final class SnapshotConfig {
         return builder()
                 .everyEntries(everyEntries)
                 .everyBytes(everyBytes)
+                .minLogPercent(minLogPercent)
                 .trailingEntries(trailingEntries)
                 .chunkBytes(bytes)
                 .bytesPerSecond(bytesPerSecond)
@@ -110,7 +122,7 @@ public final class SnapshotConfig {
     public String toString() {
         return "SnapshotConfig[everyEntries=" + everyEntries + ", everyBytes=" + everyBytes + ", trailingEntries="
                 + trailingEntries + ", pieceBytes=" + chunkBytes + ", bytesPerSecond=" + bytesPerSecond + ", compress="
-                + compress + "]";
+                + compress + ", minLogPercent=" + minLogPercent + "]";
     }
 
     /** Collects settings, each documented at its accessor. Not thread-safe. */
@@ -118,6 +130,7 @@ public final class SnapshotConfig {
 
         private long everyEntries = 100_000;
         private long everyBytes = 64L * MIB;
+        private int minLogPercent = 100;
         private long trailingEntries = 10_000;
         private int chunkBytes = MIB;
         private boolean hasChunkBytes;
@@ -135,6 +148,12 @@ public final class SnapshotConfig {
         /** Sets {@link SnapshotConfig#everyBytes}. */
         public Builder everyBytes(long everyBytes) {
             this.everyBytes = everyBytes;
+            return this;
+        }
+
+        /** Sets {@link SnapshotConfig#minLogPercent}. */
+        public Builder minLogPercent(int minLogPercent) {
+            this.minLogPercent = minLogPercent;
             return this;
         }
 
@@ -177,6 +196,7 @@ public final class SnapshotConfig {
             List<String> problems = new ArrayList<>();
             SettingChecks.range(problems, "everyEntries", everyEntries, 0, Long.MAX_VALUE);
             SettingChecks.range(problems, "everyBytes", everyBytes, 0, Long.MAX_VALUE);
+            SettingChecks.range(problems, "minLogPercent", minLogPercent, 0, 1000);
             SettingChecks.range(problems, "trailingEntries", trailingEntries, 0, Long.MAX_VALUE);
             SettingChecks.range(problems, "chunkBytes (pieceBytes)", chunkBytes, KIB, 4 * MIB);
             SettingChecks.range(problems, "bytesPerSecond", bytesPerSecond, 0, Long.MAX_VALUE);

@@ -2,6 +2,8 @@ package io.balsa.raft;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,7 +22,7 @@ public interface StateMachine {
 
     /**
      * Applies a committed command. A restart replays the commands after the latest snapshot, so a state machine must
-     * start empty or from {@link #restore}.
+     * start empty or from {@link #restore}. To keep data across restarts, implement {@link DurableStateMachine}.
      *
      * <p>Report an invalid command through the result. An exception stops the node, because its state may now differ
      * from that of the other servers.
@@ -28,6 +30,29 @@ public interface StateMachine {
      * @return the result for the proposer on this node; may be empty, never null
      */
     byte[] apply(Command command);
+
+    /**
+     * Applies consecutive commands; override it to share work between them. Batch boundaries differ between nodes, so state and
+     * results must equal those of calling {@link #apply} on each command in order, as the default does. Session commands always
+     * go to {@code apply}, because a duplicate needs the earlier result.
+     *
+     * <p>An exception stops the node with an error that names the batch's index range. Throw {@link ApplyFailedException} to
+     * name one command.
+     *
+     * @param commands unmodifiable and not empty; valid during the call
+     * @return one result per command, in order; none is null
+     */
+    default List<byte[]> applyAll(List<Command> commands) {
+        List<byte[]> results = new ArrayList<>(commands.size());
+        for (Command command : commands) {
+            try {
+                results.add(apply(command));
+            } catch (RuntimeException e) {
+                throw new ApplyFailedException(command.index(), e);
+            }
+        }
+        return results;
+    }
 
     /**
      * Reports that the cluster's application level rose; see {@link FeatureAdmin}. Every node calls it at the same position in the

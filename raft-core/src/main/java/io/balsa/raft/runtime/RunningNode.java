@@ -120,6 +120,15 @@ public final class RunningNode implements Transport.Receiver {
     private final Watchdog watchdog;
     private final AgentGroup agents;
 
+    /** Opens the storage and wires the agents. {@code identity} has the store id for a new store. */
+    static Opened open(NodeParts parts, Seams seams, NodeIdentity identity, SupportedLevels levels) {
+        StoredState stored = parts.storage().open(identity, parts.founding());
+        return new Opened(new RunningNode(parts, seams, stored, levels), stored);
+    }
+
+    /** A node that does not run yet, and the state that it starts from. */
+    record Opened(RunningNode node, StoredState stored) {}
+
     /**
      * Wires the agents; none of them runs yet.
      *

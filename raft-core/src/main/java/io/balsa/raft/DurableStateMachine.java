@@ -1,0 +1,59 @@
+package io.balsa.raft;
+
+/**
+ * A state machine that keeps its data across restarts, in a transactional database. The node stores its own state (applied
+ * position, sessions, result hashes, membership and feature levels) there as opaque records, in the same transaction as the
+ * data, and resumes from them without reading a snapshot.
+ *
+ * <p><b>Transactions.</b> All writes of {@link #apply}, {@link #applyAll} and {@link #levelChanged} since the last
+ * {@link #commit} form one transaction, in which each command sees the writes of earlier ones. Queries, snapshot captures and
+ * restores begin only between transactions. If one of these three methods or {@code commit} throws, the node stops and calls
+ * only {@link #close}.
+ *
+ * <p><b>Restores.</b> {@link #restore} replaces the data, and the next commit replaces the records. After a crash that
+ * precedes or loses this commit, {@link #open} must report either the old records, with the old data, or no records. It must
+ * never report records that were copied inside a snapshot.
+ *
+ * <p><b>Threads.</b> The thread that starts the node calls {@code open}. The last node thread to use the state machine calls
+ * {@code close}. The apply thread makes the calls in between. Each call sees the effects of the earlier ones.
+ */
+public interface DurableStateMachine extends StateMachine, AutoCloseable {
+
+    /**
+     * Opens the database, creating it if needed, and reports every committed record, in any order. Called once, first, and
+     * before the node locks its storage. Acquire resources here rather than in the constructor. Change no existing data,
+     * because the node may refuse the database.
+     *
+     * <p>The node {@linkplain #clear clears} or {@linkplain #restore restores} a database that reports no records. Therefore
+     * throw if this implementation did not create the database, or another process uses it. An exception prevents startup.
+     */
+    void open(RecordSink stored);
+
+    /**
+     * Commits the record changes atomically with all writes since the previous commit, of which there may be none. Futures
+     * complete afterwards. No fsync is needed, but a crash must leave a prefix of whole transactions: the node replays the rest.
+     */
+    void commit(RecordChanges changes);
+
+    /**
+     * Resets the data to its state before the first command. Called instead of {@link #restore}, and with the same crash
+     * guarantee, when the node rebuilds the database and has no snapshot. This includes its first start.
+     */
+    void clear();
+
+    /**
+     * Whether each snapshot copies the whole database; false by default. If so, automatic snapshots also wait for
+     * {@link SnapshotConfig#minLogPercent}, so that their cost stays proportional to the writes. Called once, at startup.
+     */
+    default boolean takesFullSnapshots() {
+        return false;
+    }
+
+    /**
+     * Discards the open transaction, if any, and releases the database. It must not commit. The node calls this exactly once
+     * if it called {@link #open}, even if that threw: when it fails to start, fails later or is closed. No other method or
+     * snapshot writer is running then; if one hangs, the call follows when it returns.
+     */
+    @Override
+    void close();
+}
