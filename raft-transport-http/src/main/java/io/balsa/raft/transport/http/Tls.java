@@ -1,8 +1,10 @@
 package io.balsa.raft.transport.http;
 
 import io.balsa.raft.cluster.NodeId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -94,6 +96,26 @@ public final class Tls {
     /** A copy that uses another rule to match certificates to nodes. */
     public Tls withRule(CertificateRule other) {
         return new Tls(source, context, Objects.requireNonNull(other, "other"));
+    }
+
+    /**
+     * A context with these certificates for a client endpoint or its clients. It supports {@code SSLEngine} but not
+     * {@code SSLSocket}, ignores the certificate rule, and uses renewed files for new handshakes within ten seconds.
+     *
+     * @throws IOException if the files cannot be used
+     * @throws IllegalStateException for a shared secret, which would let a client impersonate any node
+     */
+    public SSLContext newContext() throws IOException {
+        if (context.isPresent()) {
+            return context.get();
+        }
+        if (source.orElseThrow() instanceof SharedSecret) {
+            throw new IllegalStateException("the shared secret is for peers only; use certificates for clients");
+        }
+        RenewingCredentials credentials = new RenewingCredentials(source.orElseThrow(), Duration.ofSeconds(10));
+        return TlsLayer.contextOf(
+                new CurrentKey(credentials),
+                new CurrentAuthorities(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
     }
 
     Optional<CredentialSource> source() {

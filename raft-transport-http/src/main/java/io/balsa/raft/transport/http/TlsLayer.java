@@ -162,17 +162,16 @@ final class TlsLayer {
         if (tls.context().isPresent()) {
             return tls.context().get();
         }
+        return contextOf(
+                new CurrentKey(this::current),
+                new CurrentAuthorities(
+                        this::current, this::objectionToDialled, (whom, reason) -> refusals.accept(whom, reason)));
+    }
+
+    static SSLContext contextOf(KeyManager key, TrustManager authorities) {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOLS[0]);
-            context.init(
-                    new KeyManager[] {new CurrentKey(this::current)},
-                    new TrustManager[] {
-                        new CurrentAuthorities(
-                                this::current,
-                                this::objectionToDialled,
-                                (whom, reason) -> refusals.accept(whom, reason))
-                    },
-                    null);
+            context.init(new KeyManager[] {key}, new TrustManager[] {authorities}, null);
             // A session that is taken up again shows the certificates of its beginning.
             context.getClientSessionContext().setSessionTimeout(1);
             return context;

@@ -1,0 +1,23 @@
+package io.balsa.raft;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import java.util.Map;
+
+/**
+ * The addresses at which nodes serve clients. Nodes exchange them over the transport; they are neither replicated nor
+ * stored. An endpoint of {@code raft-remote} announces its address by itself. Thread-safe and non-blocking.
+ */
+public interface ClientAddresses {
+
+    /**
+     * Sends this node's client address to the current members, if the node is running. Delivery is best effort, so
+     * repeat the call about once a second.
+     *
+     * @throws IllegalArgumentException if the address is blank or exceeds {@link Member#MAX_ADDRESS_LENGTH} bytes
+     */
+    void announce(String address);
+
+    /** The last announced address of each node, including this one, ordered by id. Former members drop out. */
+    Map<NodeId, String> known();
+}

@@ -1,0 +1,270 @@
+package io.balsa.raft.remote.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.security.auth.x500.X500Principal;
+
+/**
+ * Maps bearer tokens and client certificates to rights. Immutable.
+ *
+ * <p>Without any grant, loopback callers have every right and other callers have none. With a grant, every caller has
+ * only what it was granted. Callers on other machines must use TLS, unless {@link #allowingPlaintext} is chosen.
+ */
+public final class AccessControl {
+
+    private static final Pattern TOKEN = Pattern.compile("[!-~]{16,1024}");
+    private static final Pattern LITERAL_HOST = Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
+    private static final Set<Integer> DNS_AND_URI_NAMES = Set.of(2, 6);
+
+    /** Narrows granted rights by group. Called concurrently; must not block. */
+    @FunctionalInterface
+    public interface Rule {
+
+        /** Whether the caller of this name may use a right that it was granted on this group. */
+        boolean allows(String caller, Right right, int group);
+    }
+
+    private record Grant(String name, Set<Right> rights) {}
+
+    private record Grants(Map<String, Grant> byTokenDigest, Map<String, Grant> byCertificate, Set<Right> anonymous) {
+
+        boolean isEmpty() {
+            return byTokenDigest.isEmpty() && byCertificate.isEmpty() && anonymous.isEmpty();
+        }
+    }
+
+    private enum Plaintext { LOOPBACK, ANYWHERE }
+
+    private final Grants grants;
+    private final Rule rule;
+    private final Plaintext plaintext;
+
+    private AccessControl(Grants grants, Rule rule, Plaintext plaintext) {
+        this.grants = grants;
+        this.rule = rule;
+        this.plaintext = plaintext;
+    }
+
+    /** A builder without grants. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** A copy that serves other machines without TLS. If there is no grant, they have every right. */
+    public AccessControl allowingPlaintext() {
+        return new AccessControl(grants, rule, Plaintext.ANYWHERE);
+    }
+
+    /**
+     * Checks a listener's settings before it binds.
+     *
+     * @throws IllegalArgumentException if it would be exposed unprotected, or could never see a granted certificate
+     */
+    public void checkListener(InetAddress address, Optional<SSLContext> tls) {
+        if (!address.isLoopbackAddress() && plaintext == Plaintext.LOOPBACK && (tls.isEmpty() || grants.isEmpty())) {
+            throw new IllegalArgumentException("listening for clients on " + address.getHostAddress()
+                    + " needs TLS with tokens or client certificates; on a trusted network, choose plaintext explicitly");
+        }
+        if (tls.isEmpty() && !grants.byCertificate.isEmpty()) {
+            throw new IllegalArgumentException("rights are granted to client certificates, but TLS is not configured");
+        }
+    }
+
+    /**
+     * Identifies the caller. A token, sent as a bearer token or a Basic password, takes precedence over a certificate.
+     *
+     * @throws HttpProblem with status 401 or 403 if the caller has no right at all
+     */
+    public Caller authenticate(Exchange exchange) {
+        if (plaintext == Plaintext.LOOPBACK) {
+            checkConnection(exchange);
+        }
+        if (grants.isEmpty()) {
+            return new Caller(Caller.ANONYMOUS, Set.of(Right.values()), rule);
+        }
+        Grant grant = exchange.header("Authorization").map(this::tokenGrant)
+                .or(() -> exchange.certificate().map(this::certificateGrant))
+                .orElse(new Grant(Caller.ANONYMOUS, Set.of()));
+        Set<Right> rights = Stream.concat(grant.rights.stream(), grants.anonymous.stream()).collect(Collectors.toUnmodifiableSet());
+        if (rights.isEmpty()) {
+            throw grant.name.equals(Caller.ANONYMOUS)
+                    ? new HttpProblem(401, "a bearer token or client certificate is required")
+                    : new HttpProblem(403, "no rights are granted to the certificate of '" + grant.name + "'");
+        }
+        return new Caller(grant.name, rights, rule);
+    }
+
+    private void checkConnection(Exchange exchange) {
+        if (!exchange.remoteAddress().isLoopbackAddress() && (!exchange.isSecure() || grants.isEmpty())) {
+            throw new HttpProblem(403, "this endpoint serves other machines only with TLS and configured credentials");
+        }
+        // A web page can point its own DNS name at loopback, and would then count as a local caller.
+        boolean anonymous = grants.isEmpty() || (!grants.anonymous.isEmpty() && exchange.header("Authorization").isEmpty());
+        if (anonymous && !exchange.isSecure() && !LITERAL_HOST.matcher(exchange.header("Host").orElse("localhost")).matches()) {
+            throw new HttpProblem(403, "without credentials, address this endpoint as localhost or by IP address");
+        }
+    }
+
+    private Grant tokenGrant(String authorization) {
+        Grant grant = grants.byTokenDigest.get(digest(tokenOf(authorization)));
+        if (grant == null) {
+            throw new HttpProblem(401, "the token is not valid");
+        }
+        return grant;
+    }
+
+    private static String tokenOf(String authorization) {
+        String[] parts = authorization.strip().split(" +", 2);
+        if (parts.length == 2 && parts[0].equalsIgnoreCase("Basic")) {
+            try {
+                String userAndPassword = new String(Base64.getDecoder().decode(parts[1]), UTF_8);
+                return userAndPassword.substring(userAndPassword.indexOf(':') + 1);
+            } catch (IllegalArgumentException e) {
+                return "";
+            }
+        }
+        return parts.length == 2 && parts[0].equalsIgnoreCase("Bearer") ? parts[1] : "";
+    }
+
+    /** Tokens are looked up by digest, so that the lookup's duration reveals nothing about them. */
+    private static String digest(String token) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK has no SHA-256", e);
+        }
+    }
+
+    private Grant certificateGrant(X509Certificate certificate) {
+        X500Principal subject = certificate.getSubjectX500Principal();
+        List<String> names = new ArrayList<>(List.of(subject.getName(X500Principal.CANONICAL)));
+        try {
+            certificate.checkValidity(); // a connection can outlive its certificate
+            Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+            if (alternatives != null) {
+                alternatives.stream().filter(name -> DNS_AND_URI_NAMES.contains((Integer) name.get(0))).forEach(name -> names.add("san:" + name.get(1)));
+            }
+        } catch (CertificateException e) {
+            throw new HttpProblem(401, "the certificate of '" + subject.getName() + "' is not valid: " + e.getMessage());
+        }
+        return names.stream().map(grants.byCertificate::get).filter(Objects::nonNull).findFirst().orElse(new Grant(subject.getName(), Set.of()));
+    }
+
+    /** Collects grants. Invalid ones throw {@link IllegalArgumentException}. Not thread-safe. */
+    public static final class Builder {
+
+        private final Map<String, Grant> tokens = new HashMap<>();
+        private final Map<String, Grant> certificates = new HashMap<>();
+        private final Set<Right> anonymous = EnumSet.noneOf(Right.class);
+        private Rule rule = (caller, right, group) -> true;
+
+        private Builder() {}
+
+        /**
+         * Grants rights to a token.
+         *
+         * @param name identifies the caller in messages and to the {@link Rule}; several tokens may share it
+         * @param token a random string of 16 to 1,024 printable ASCII characters, without spaces
+         */
+        public Builder token(String name, String token, Set<Right> rights) {
+            if (!TOKEN.matcher(token).matches()) {
+                throw new IllegalArgumentException("a token must have 16 to 1024 printable ASCII characters and no spaces");
+            }
+            return grant(tokens, digest(token), name, rights);
+        }
+
+        /**
+         * Grants rights to a client certificate from a trusted CA.
+         *
+         * @param name its whole subject, such as {@code CN=billing,O=Shop}, or a DNS or URI subject alternative name
+         */
+        public Builder certificate(String name, Set<Right> rights) {
+            String key = name.matches("[^:]*=.*") ? new X500Principal(name).getName(X500Principal.CANONICAL) : "san:" + name;
+            return grant(certificates, key, name, rights);
+        }
+
+        private Builder grant(Map<String, Grant> grants, String key, String name, Set<Right> rights) {
+            if (rights.isEmpty() || name.isBlank() || name.equals(Caller.ANONYMOUS)) {
+                throw new IllegalArgumentException("a grant needs at least one right, and a name other than 'anonymous'");
+            }
+            if (grants.putIfAbsent(key, new Grant(name, Set.copyOf(rights))) != null) {
+                throw new IllegalArgumentException("the credential of '" + name + "' is listed twice");
+            }
+            return this;
+        }
+
+        /** Grants rights to every caller, even one without credentials. */
+        public Builder anonymous(Set<Right> rights) {
+            anonymous.addAll(rights);
+            return this;
+        }
+
+        /**
+         * Reads at least one grant from a file. Its lines are {@code token RIGHTS NAME TOKEN},
+         * {@code certificate RIGHTS NAME}, {@code anonymous RIGHTS}, blank, or comments that start with {@code #}.
+         */
+        public Builder file(Path file) throws IOException {
+            List<String> lines = Files.readAllLines(file);
+            int granted = 0;
+            for (int i = 0; i < lines.size(); i++) {
+                String line = lines.get(i).replace("\uFEFF", "").strip();
+                try {
+                    if (!line.isEmpty() && !line.startsWith("#")) {
+                        parse(line);
+                        granted++;
+                    }
+                } catch (IllegalArgumentException e) {
+                    throw new IllegalArgumentException(file + ", line " + (i + 1) + ": " + e.getMessage(), e);
+                }
+            }
+            if (granted == 0) {
+                throw new IllegalArgumentException(file + " contains no grant");
+            }
+            return this;
+        }
+
+        private void parse(String line) {
+            String[] words = line.split("\\s+", line.startsWith("certificate") ? 3 : -1);
+            switch (words[0] + "/" + words.length) {
+                case "token/4" -> token(words[2], words[3], Right.parse(words[1]));
+                case "certificate/3" -> certificate(words[2], Right.parse(words[1]));
+                case "anonymous/2" -> anonymous(Right.parse(words[1]));
+                default -> throw new IllegalArgumentException("expected 'token RIGHTS NAME TOKEN', 'certificate RIGHTS NAME' or 'anonymous RIGHTS'");
+            }
+        }
+
+        /** Narrows the grants by group. By default they cover all groups. */
+        public Builder authorize(Rule rule) {
+            this.rule = Objects.requireNonNull(rule, "rule");
+            return this;
+        }
+
+        /** The access control with these grants. */
+        public AccessControl build() {
+            return new AccessControl(new Grants(Map.copyOf(tokens), Map.copyOf(certificates), Set.copyOf(anonymous)), rule, Plaintext.LOOPBACK);
+        }
+    }
+}

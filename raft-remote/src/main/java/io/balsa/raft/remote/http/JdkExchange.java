@@ -1,0 +1,89 @@
+package io.balsa.raft.remote.http;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsParameters;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/** An {@link Exchange} of the JDK's HTTP server. The mount point is the path of its context. */
+public record JdkExchange(HttpExchange exchange) implements Exchange {
+
+    /** Configures a server for TLS 1.3, with optional client certificates. */
+    public static HttpsConfigurator configurator(SSLContext context) {
+        return new HttpsConfigurator(context) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters wanted = context.getDefaultSSLParameters();
+                wanted.setProtocols(new String[] {"TLSv1.3"});
+                wanted.setWantClientAuth(true);
+                parameters.setSSLParameters(wanted);
+            }
+        };
+    }
+
+    @Override
+    public String method() {
+        return exchange.getRequestMethod();
+    }
+
+    @Override
+    public String path() {
+        String below = exchange.getRequestURI().getPath().substring(exchange.getHttpContext().getPath().length());
+        return below.startsWith("/") ? below : "/" + below;
+    }
+
+    @Override
+    public String rawQuery() {
+        return Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), "");
+    }
+
+    @Override
+    public Optional<String> header(String name) {
+        return Optional.ofNullable(exchange.getRequestHeaders().getFirst(name));
+    }
+
+    @Override
+    public InetAddress remoteAddress() {
+        return exchange.getRemoteAddress().getAddress();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return exchange instanceof HttpsExchange;
+    }
+
+    @Override
+    public Optional<X509Certificate> certificate() {
+        try {
+            return exchange instanceof HttpsExchange secure
+                    ? Optional.of((X509Certificate) secure.getSSLSession().getPeerCertificates()[0])
+                    : Optional.empty();
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public InputStream body() {
+        return exchange.getRequestBody();
+    }
+
+    @Override
+    public OutputStream respond(int status, Map<String, String> headers, long length) throws IOException {
+        headers.forEach(exchange.getResponseHeaders()::set);
+        // To this server, -1 means no body and 0 means an unknown length.
+        exchange.sendResponseHeaders(status, length == 0 || method().equals("HEAD") ? -1 : Math.max(length, 0));
+        return exchange.getResponseBody();
+    }
+}
