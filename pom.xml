@@ -35,6 +35,7 @@
     <module>integrations/raft-micrometer</module>
     <module>integrations/raft-sqlite</module>
     <module>integrations/raft-rocksdb</module>
+    <module>integrations/ledger-example</module>
     <module>integrations/raft-spring-boot-starter</module>
     <module>raft-examples</module>
     <module>benchmarks</module>
@@ -469,6 +470,36 @@
                   </filter>
                   <filter>
                     <artifact>io.balsa:raft-testkit</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-remote</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-cli</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-micrometer</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-sqlite</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-rocksdb</artifact>
                     <excludes>
                       <exclude>META-INF/LICENSE</exclude>
                     </excludes>
