@@ -14,6 +14,7 @@ module io.balsa.raft {
     exports io.balsa.raft.storage;
     exports io.balsa.raft.text;
     exports io.balsa.raft.transport;
+    exports io.balsa.raft.typed;
     exports io.balsa.raft.message to
             io.balsa.raft.testkit;
     exports io.balsa.raft.core to

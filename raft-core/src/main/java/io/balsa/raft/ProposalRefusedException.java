@@ -18,7 +18,19 @@ public final class ProposalRefusedException extends RaftException {
         /** The command exceeds {@link RaftConfig#maxCommandBytes}. Do not retry. */
         TOO_LARGE,
         /** No leader confirmed the read in time. It can be retried at once. */
-        TIMED_OUT
+        TIMED_OUT,
+        /** A {@link CommandValidator} rejected the command. Do not retry. */
+        INVALID,
+        /** The term given to {@link RaftNode#proposeInTerm} is not this node's current term. Do not retry. */
+        WRONG_TERM;
+
+        /** Whether the same request may succeed later. */
+        public boolean isRetryable() {
+            return switch (this) {
+                case OVERLOADED, DISK_FULL, TRANSFER_IN_PROGRESS, TIMED_OUT -> true;
+                case TOO_LARGE, INVALID, WRONG_TERM -> false;
+            };
+        }
     }
 
     private final Reason reason;
@@ -26,6 +38,12 @@ public final class ProposalRefusedException extends RaftException {
     /** Creates an exception with this reason and message. */
     public ProposalRefusedException(Reason reason, String message) {
         super(message, null);
+        this.reason = Objects.requireNonNull(reason, "reason");
+    }
+
+    /** Creates an exception with this reason, message and cause. */
+    public ProposalRefusedException(Reason reason, String message, Throwable cause) {
+        super(message, cause);
         this.reason = Objects.requireNonNull(reason, "reason");
     }
 

@@ -2,7 +2,7 @@ package io.balsa.raft;
 
 /**
  * A failed request. The subtype determines what to do: {@link NotLeaderException} (retry at the leader),
- * {@link ProposalRefusedException} (retry later), {@link OutcomeUnknownException} (check before retrying),
+ * {@link ProposalRefusedException} (see its reason), {@link OutcomeUnknownException} (check before retrying),
  * {@link NodeStoppedException} and {@link StateDivergedException} (use another node), or, for admin requests,
  * {@link ChangeRefusedException} (see its reason).
  *

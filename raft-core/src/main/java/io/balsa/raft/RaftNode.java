@@ -66,6 +66,31 @@ public interface RaftNode extends AutoCloseable {
     CompletableFuture<Applied> propose(byte[] command);
 
     /**
+     * Like {@link #propose}, but the command is appended in this term or not at all. This fences a job that a
+     * {@link LeadershipListener} started: its commands are never applied after those of a later leader.
+     *
+     * @param term positive. A node in another term refuses the command as {@link ProposalRefusedException.Reason#WRONG_TERM}
+     */
+    default CompletableFuture<Applied> proposeInTerm(long term, byte[] command) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no conditional proposals");
+    }
+
+    /**
+     * Like {@link #read(ReadPolicy, Supplier)}, with an encoded query for the state machine.
+     *
+     * @param query owned by the node after the call; do not modify it
+     * @throws UnsupportedOperationException if the state machine is not a {@link QueryHandler}
+     */
+    default CompletableFuture<byte[]> query(ReadPolicy policy, byte[] query) {
+        return query(policy, 0, query);
+    }
+
+    /** Like {@link #query(ReadPolicy, byte[])}, but also waits for an index, as {@link #read(ReadPolicy, long, Supplier)} does. */
+    default CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no encoded queries");
+    }
+
+    /**
      * Runs a query on the apply thread, between two commands.
      *
      * <p>The read waits until this node has applied the read index. On a follower that is partitioned after learning
@@ -171,6 +196,23 @@ public interface RaftNode extends AutoCloseable {
      */
     CompletableFuture<Member> awaitLeader();
 
+    /**
+     * Adds a leadership listener, before or after the start. If this node already leads, the listener is notified at once.
+     * It runs on one of eight threads shared by the process, so it may wait briefly, also for this node's futures, and must
+     * use {@link #read} to see the state. {@link #close} waits up to half of {@link RaftConfig#closeTimeout} for its last call.
+     */
+    default LeadershipListener.Registration onLeadership(LeadershipListener listener) {
+        return onLeadership(listener, SharedThreads.LISTENERS);
+    }
+
+    /**
+     * Like {@link #onLeadership(LeadershipListener)}, on this executor. If the executor runs tasks directly or rejects them,
+     * the listener runs on the node's own threads and must not block.
+     */
+    default LeadershipListener.Registration onLeadership(LeadershipListener listener, Executor executor) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no leadership listeners");
+    }
+
     /** Known state machine divergences, ordered by node id: this node's own and, on a leader, all it has found. */
     List<Divergence> divergences();
 
@@ -231,6 +273,8 @@ public interface RaftNode extends AutoCloseable {
         private final List<EventLogger> eventLoggers = new ArrayList<>();
         private boolean metrics = true;
         private boolean joins;
+        private boolean rebuildState;
+        private final List<CommandValidator> validators = new ArrayList<>();
         private SupportedLevels levels = SupportedLevels.DEFAULT;
 
         private Builder() {}
@@ -297,6 +341,25 @@ public interface RaftNode extends AutoCloseable {
         /** The application's state machine. Required; must not be shared with another node. */
         public Builder stateMachine(StateMachine stateMachine) {
             this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
+            return this;
+        }
+
+        /**
+         * Adds a check that commands must pass before they are appended. Validators run in the order added, followed by the
+         * state machine if it is a {@link CommandValidator}. Give every node the same ones.
+         */
+        public Builder validator(CommandValidator validator) {
+            validators.add(Objects.requireNonNull(validator, "validator"));
+            return this;
+        }
+
+        /**
+         * Discards the data of a {@link DurableStateMachine} at startup and rebuilds it from this node's snapshot and log. A
+         * quarantined node discards those too and fetches them from the leader. Use it for one start only. No effect on other
+         * state machines.
+         */
+        public Builder rebuildState() {
+            rebuildState = true;
             return this;
         }
 
@@ -391,7 +454,8 @@ public interface RaftNode extends AutoCloseable {
                         fitted,
                         callbackExecutor,
                         events,
-                        new NodeParts.Options(metrics, Map.copyOf(addressOverrides)));
+                        new NodeParts.Options(
+                                metrics, Map.copyOf(addressOverrides), List.copyOf(validators), rebuildState));
                 TransportChecks.warnOfLoweredSizes(parts, config);
                 return new NodeRuntime(parts, Seams.production(id, config.idleStrategy()), levels);
             } catch (Throwable e) {

@@ -40,6 +40,8 @@ public final class RaftSession {
     /** The maximum number of commands counted from the oldest unresolved one; more are refused. */
     public static final int MAX_UNACKNOWLEDGED = SessionLimits.STANDARD.maxUnacknowledged();
 
+    private static final long DEFAULT_EXPIRY_ENTRIES = 100_000_000;
+
     private final SessionRoute route;
     private final SessionRetry retry;
     private final long id;
@@ -54,6 +56,11 @@ public final class RaftSession {
         this.retry = retry;
         this.id = id;
         this.commands = commands;
+    }
+
+    /** Opens a session that retries with {@link SessionRetry#backoff()} and survives 100 million log entries unused. */
+    public static CompletableFuture<RaftSession> open(SessionChannel channel) {
+        return open(channel, DEFAULT_EXPIRY_ENTRIES, SessionRetry.backoff());
     }
 
     /**

@@ -96,6 +96,11 @@ final class SessionExchange {
     private void onFailed(Throwable failure) {
         boolean certain = failure instanceof RaftException e && e.outcome() == Outcome.NOT_APPLIED;
         mayBeApplied |= !certain;
+        if (failure instanceof ProposalRefusedException refused
+                && refused.reason() == ProposalRefusedException.Reason.INVALID) {
+            asker.onGivenUp(failure, mayBeApplied); // another node's validator may have accepted an earlier attempt
+            return;
+        }
         SessionChannel current = route.current();
         Optional<CompletionStage<SessionChannel>> again;
         try {

@@ -1,17 +1,21 @@
 package io.balsa.raft;
 
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Decides whether, where and when a {@link RaftSession} retries a failed request. The session has no threads or clock,
- * so the returned stage supplies any delay.
+ * so the returned stage supplies any delay. Start with {@link #backoff()}, and add {@link #routing} unless the channel
+ * reaches the leader by itself, as a node with {@link RaftConfig#forwardProposals} does:
  *
  * <pre>{@code
- * SessionRetry retry = (channel, attempts, failure) -> attempts < 20
- *         ? Optional.of(node.awaitLeader().thenApply(leader -> channelTo(leader)))
- *         : Optional.empty();
+ * SessionRetry retry = SessionRetry.backoff().routing((channel, failure) ->
+ *         failure instanceof NotLeaderException e && e.leader().isPresent() ? channelTo(e.leader().get()) : nextChannel());
  * }</pre>
  */
 @FunctionalInterface
@@ -21,7 +25,8 @@ public interface SessionRetry {
     int MAX_TIMES = 100;
 
     /**
-     * Called after each failed attempt, on the thread that completed it. Must not block.
+     * Called after each failed attempt, on the thread that completed it. Must not block. Not called for a command
+     * that a {@link CommandValidator} refused.
      *
      * @param channel the session's current channel
      * @param attempts the attempts so far, at least 1
@@ -30,6 +35,42 @@ public interface SessionRetry {
      *     empty result or a failed stage ends the retries
      */
     Optional<CompletionStage<SessionChannel>> after(SessionChannel channel, int attempts, Throwable failure);
+
+    /**
+     * This policy, with the channel chosen anew after each delay.
+     *
+     * @param router maps the current channel and the last failure to the next channel; must not block
+     */
+    default SessionRetry routing(BiFunction<SessionChannel, Throwable, SessionChannel> router) {
+        Objects.requireNonNull(router, "router");
+        return (channel, attempts, failure) ->
+                after(channel, attempts, failure).map(stage -> stage.thenApply(next -> router.apply(next, failure)));
+    }
+
+    /** The default policy: {@link #backoff(Duration)} for 30 seconds. */
+    static SessionRetry backoff() {
+        return backoff(Duration.ofSeconds(30));
+    }
+
+    /**
+     * Retries on the current channel after delays that double from 10 to 320 ms, plus up to 25 % of jitter. Does not retry a
+     * refusal that is not {@linkplain ProposalRefusedException.Reason#isRetryable retryable}. Retries start, and their
+     * futures may complete, on one timer thread shared by the process: neither the channel nor callbacks may block.
+     *
+     * @param total the sum of the delays, excluding jitter and the attempts themselves; positive
+     */
+    static SessionRetry backoff(Duration total) {
+        return backoff(total, SharedThreads::afterJittered);
+    }
+
+    /**
+     * Like {@link #backoff(Duration)}, but on the caller's timer and without jitter.
+     *
+     * @param timer returns a stage that completes after the given delay
+     */
+    static SessionRetry backoff(Duration total, Function<Duration, ? extends CompletionStage<?>> timer) {
+        return new BackoffRetry(total, timer);
+    }
 
     /** Never retries. */
     static SessionRetry never() {

@@ -47,6 +47,18 @@ public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, 
         }
     }
 
+    /**
+     * A validator's refusal. Releases without validators drop an unknown code, so it travels as {@link Reason#TOO_LARGE},
+     * which they treat as final too, marked by a leader, which they ignore for that reason.
+     */
+    public static ForwardedFailure invalid(long term, NodeId from, NodeId to, ForwardId id) {
+        return new ForwardedFailure(term, from, to, id, Reason.TOO_LARGE, Optional.of(from));
+    }
+
+    public boolean isInvalid() {
+        return reason == Reason.TOO_LARGE && leader.isPresent();
+    }
+
     @Override
     public void dispatch(NodeMessage.Handler handler) {
         handler.onForwardedFailure(this);

@@ -5,6 +5,7 @@ import io.balsa.raft.BatchConfig;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.FeatureAdmin;
 import io.balsa.raft.FeatureStatus;
+import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.Levels;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.MembershipAdmin;
@@ -12,6 +13,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -34,6 +36,7 @@ import io.balsa.raft.runtime.consensus.FeatureCoordinator;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
+import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
@@ -48,6 +51,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,6 +82,8 @@ public final class NodeRuntime implements RaftNode {
     private final LifecycleEvents events;
     private final Meter meter;
     private final EventProbe eventProbe;
+    private final CommandCheck commandCheck;
+    private final LeadershipNotifier leadership;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final Termination terminated = new Termination();
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
@@ -99,7 +105,9 @@ public final class NodeRuntime implements RaftNode {
                 ? seams.withProbe(meter).withProbe(new FlightRecorderProbe(parts.self()))
                 : seams;
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
-        this.seams = counted.withProbe(eventProbe);
+        this.commandCheck = new CommandCheck(parts);
+        this.leadership = new LeadershipNotifier(parts.self());
+        this.seams = counted.withProbe(eventProbe).withProbe(leadership);
     }
 
     // --- lifecycle ---
@@ -116,9 +124,10 @@ public final class NodeRuntime implements RaftNode {
                 // Bind first, so that a failure to listen leaves nothing on disk.
                 parts.transport().bind();
                 long storeId = seams.random().nextLong();
-                StoredState stored = parts.storage()
-                        .open(new NodeIdentity(parts.cluster(), parts.self(), storeId), parts.founding());
-                node = new RunningNode(parts, seams, stored, levels);
+                RunningNode.Opened opened = RunningNode.open(
+                        parts, seams, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels);
+                node = opened.node();
+                StoredState stored = opened.stored();
                 parts.transport().start(stored.identity(), node);
                 LOG.info(
                         "node={} cluster={} term={} last={} starting with {}",
@@ -137,6 +146,7 @@ public final class NodeRuntime implements RaftNode {
                 }
             } catch (Throwable e) { // a part written in another JVM language may throw a checked exception
                 state = State.ENDED;
+                leadership.stop();
                 eventProbe.onStopped();
                 events.started(Optional.of(e));
                 parts.close(node == null || stop(node), e);
@@ -167,6 +177,7 @@ public final class NodeRuntime implements RaftNode {
             if (node != null) {
                 node.stop();
             }
+            leadership.stop();
         }
     }
 
@@ -183,6 +194,9 @@ public final class NodeRuntime implements RaftNode {
 
     @Override
     public void close() {
+        // First, so that leader-only work stops before a successor starts its own.
+        leadership.stop();
+        leadership.awaitDelivered(parts.config().closeTimeout().toNanos() / 2);
         end();
         // Outside the lock, because this runs user callbacks.
         terminated.complete(Optional.ofNullable(failure.get()).map(Failure::cause));
@@ -248,13 +262,21 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
         Objects.requireNonNull(command, "command");
-        if (command.length > parts.config().maxCommandBytes()) {
-            return CompletableFuture.failedFuture(tooLarge(command.length));
-        }
         return propose(new Proposal(command));
     }
 
+    @Override
+    public CompletableFuture<Applied> proposeInTerm(long term, byte[] command) {
+        Objects.requireNonNull(command, "command");
+        return propose(Proposal.inTerm(term, command));
+    }
+
     private CompletableFuture<Applied> propose(Proposal proposal) {
+        Optional<ProposalRefusedException> unfit = commandCheck.refusalOf(proposal.kind(), proposal.command());
+        if (unfit.isPresent()) {
+            meter.onRefused(unfit.get().reason());
+            return CompletableFuture.failedFuture(unfit.get());
+        }
         return ask(node -> {
             Optional<Divergence> divergence = node.blockingDivergence();
             if (divergence.isPresent()) {
@@ -272,15 +294,7 @@ public final class NodeRuntime implements RaftNode {
 
     @Override
     public SessionChannel sessions() {
-        return this::proposeInSession;
-    }
-
-    /** Validates the request first: every node must be able to decode what reaches the log. */
-    private CompletableFuture<byte[]> proposeInSession(byte[] request) {
-        int size = Proposal.commandBytes(EntryKind.SESSION, request);
-        return size > parts.config().maxCommandBytes()
-                ? CompletableFuture.failedFuture(tooLarge(size))
-                : resultOf(propose(new Proposal(EntryKind.SESSION, request)));
+        return request -> resultOf(propose(new Proposal(EntryKind.SESSION, request)));
     }
 
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */
@@ -291,10 +305,16 @@ public final class NodeRuntime implements RaftNode {
         return result;
     }
 
-    private ProposalRefusedException tooLarge(int size) {
-        return refused(
-                ProposalRefusedException.Reason.TOO_LARGE,
-                "a command of " + size + " bytes, but at most " + parts.config().maxCommandBytes() + " are allowed");
+    @Override
+    public CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
+        Objects.requireNonNull(query, "query");
+        if (!(parts.stateMachine() instanceof QueryHandler handler)) {
+            throw new UnsupportedOperationException("the state machine does not implement QueryHandler");
+        }
+        return read(
+                policy,
+                minIndex,
+                () -> Objects.requireNonNull(handler.query(query), "the query handler returned null"));
     }
 
     @Override
@@ -333,6 +353,12 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public CompletableFuture<Member> awaitLeader() {
         return ask(RunningNode::awaitLeader);
+    }
+
+    @Override
+    public LeadershipListener.Registration onLeadership(LeadershipListener listener, Executor executor) {
+        return leadership.add(
+                Objects.requireNonNull(listener, "listener"), Objects.requireNonNull(executor, "executor"));
     }
 
     @Override
@@ -423,12 +449,8 @@ public final class NodeRuntime implements RaftNode {
     }
 
     private ProposalRefusedException overloaded(String message) {
-        return refused(ProposalRefusedException.Reason.OVERLOADED, message);
-    }
-
-    private ProposalRefusedException refused(ProposalRefusedException.Reason reason, String message) {
-        meter.onRefused(reason);
-        return new ProposalRefusedException(reason, message);
+        meter.onRefused(ProposalRefusedException.Reason.OVERLOADED);
+        return new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, message);
     }
 
     // --- inspection ---

@@ -58,6 +58,7 @@ import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
+import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -256,7 +257,7 @@ public final class RunningNode implements Transport.Receiver {
     private NodeMessageRouter router(RaftCore core, Sender sender, Requests requests) {
         RaftConfig config = parts.config();
         ForwardedIntake intake =
-                new ForwardedIntake(parts.self(), config.maxCommandBytes(), pendingBytes, sender, this::wakeConsensus);
+                new ForwardedIntake(parts.self(), new CommandCheck(parts), pendingBytes, sender, this::wakeConsensus);
         Optional<Forwarder> forwarder = Optional.empty();
         if (config.forwardProposals()) {
             forwarder = Optional.of(new Forwarder(

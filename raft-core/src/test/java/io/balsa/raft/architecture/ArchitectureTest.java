@@ -67,6 +67,7 @@ final class ArchitectureTest {
             Map.entry("message", Set.of("cluster", "storage")),
             Map.entry("core", Set.of("cluster", "storage", "message")),
             Map.entry(API, Set.of("cluster", "event", "metrics", "storage", "transport", "session")),
+            Map.entry("typed", Set.of(API)),
             Map.entry("assembly", Set.of("cluster", "event", "storage", "transport", API)),
             Map.entry(
                     "runtime",
@@ -150,6 +151,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ASSEMBLY = importsOnlyAllowed("assembly");
+
+    @ArchTest
+    static final ArchRule TYPED = importsOnlyAllowed("typed");
 
     @ArchTest
     static final ArchRule METRICS = importsOnlyAllowed("metrics");

@@ -25,6 +25,12 @@ record CompositeProbe(Probe first, Probe second) implements Probe {
     }
 
     @Override
+    public void onDispatched(Ready ready) {
+        first.onDispatched(ready);
+        second.onDispatched(ready);
+    }
+
+    @Override
     public void onRefused(ProposalRefusedException.Reason reason) {
         first.onRefused(reason);
         second.onRefused(reason);
@@ -106,6 +112,12 @@ record CompositeProbe(Probe first, Probe second) implements Probe {
     public void onRestored(SnapshotInfo snapshot) {
         first.onRestored(snapshot);
         second.onRestored(snapshot);
+    }
+
+    @Override
+    public void onResumed(LogPosition last) {
+        first.onResumed(last);
+        second.onResumed(last);
     }
 
     @Override

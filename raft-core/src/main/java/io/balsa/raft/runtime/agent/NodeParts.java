@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.agent;
 
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
@@ -8,6 +9,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -37,35 +39,23 @@ public record NodeParts(
      *
      * @param counts whether the node counts and times what it does
      * @param addressOverrides addresses that this node uses instead of those in the membership
+     * @param validators in addition to a state machine that is one
+     * @param rebuildState whether to discard the state machine's stored data at startup
      */
-    public record Options(boolean counts, Map<NodeId, String> addressOverrides) {}
+    public record Options(
+            boolean counts,
+            Map<NodeId, String> addressOverrides,
+            List<CommandValidator> validators,
+            boolean rebuildState) {
+
+        public static final Options DEFAULT = new Options(true, Map.of(), List.of(), false);
+
+        public Options withRebuildState() {
+            return new Options(counts, addressOverrides, validators, true);
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
-
-    /** A node without address overrides. */
-    public NodeParts(
-            String cluster,
-            NodeId self,
-            Membership founding,
-            StateMachine stateMachine,
-            Storage storage,
-            Transport transport,
-            RaftConfig config,
-            Executor callbackExecutor,
-            EventEmitter events,
-            boolean counts) {
-        this(
-                cluster,
-                self,
-                founding,
-                stateMachine,
-                storage,
-                transport,
-                config,
-                callbackExecutor,
-                events,
-                new Options(counts, Map.of()));
-    }
 
     /** A node without event loggers. */
     public NodeParts(
@@ -87,7 +77,7 @@ public record NodeParts(
                 config,
                 callbackExecutor,
                 new EventEmitter(self),
-                true);
+                Options.DEFAULT);
     }
 
     /** The member at the address that this node uses for it. */

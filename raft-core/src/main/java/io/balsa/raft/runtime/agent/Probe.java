@@ -24,6 +24,9 @@ public interface Probe {
     /** This Ready is about to be dispatched. Called by the consensus agent. */
     default void onReady(RaftCore core, Ready ready) {}
 
+    /** This Ready was dispatched, and the node's status reflects it. Called by the consensus agent. */
+    default void onDispatched(Ready ready) {}
+
     /** A request was refused. Called by any thread. */
     default void onRefused(ProposalRefusedException.Reason reason) {}
 
@@ -65,6 +68,9 @@ public interface Probe {
 
     /** The state machine was restored, at startup or after an installation. Called by the apply agent. */
     default void onRestored(SnapshotInfo snapshot) {}
+
+    /** A durable state machine continues after this position. Called before any entry is applied. */
+    default void onResumed(LogPosition last) {}
 
     /** A lease read was served at this index or later, and the lease still held. Called by the apply agent. */
     default void onLeaseRead(long index) {}

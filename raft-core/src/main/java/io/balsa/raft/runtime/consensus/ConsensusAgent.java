@@ -198,6 +198,7 @@ public final class ConsensusAgent extends AbstractAgent {
             batching.onWrite(ready.number(), nowNanos);
         }
         dispatcher.dispatch(core, ready, nowNanos);
+        probe.onDispatched(ready);
         return 1;
     }
 
@@ -255,7 +256,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     /** Consecutive proposals of one kind become one input: one run, one write and one message per follower. */
     private int stepProposals(long nowNanos) {
-        takenProposals = proposals.takeAll();
+        takenProposals = requests.fence(proposals.takeAll(), core.currentTerm());
         List<Proposal> routed = router.route(takenProposals, nowNanos);
         takenProposals = routed;
         if (features.holdsProposals()) {

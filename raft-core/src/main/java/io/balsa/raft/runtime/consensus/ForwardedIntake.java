@@ -16,7 +16,7 @@ import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.transport.Frame;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public final class ForwardedIntake implements ForwardedCommand.Replier {
     private static final int OVERHEAD_BYTES = 1 << 10;
 
     private final NodeId self;
-    private final int maxCommandBytes;
+    private final CommandCheck check;
     private final ByteBudget pendingBytes;
     private final Sender sender;
     private final Runnable wake;
@@ -45,9 +45,9 @@ public final class ForwardedIntake implements ForwardedCommand.Replier {
     private volatile long term;
 
     /** @param wake wakes the consensus agent */
-    public ForwardedIntake(NodeId self, int maxCommandBytes, ByteBudget pendingBytes, Sender sender, Runnable wake) {
+    public ForwardedIntake(NodeId self, CommandCheck check, ByteBudget pendingBytes, Sender sender, Runnable wake) {
         this.self = self;
-        this.maxCommandBytes = maxCommandBytes;
+        this.check = check;
         this.pendingBytes = pendingBytes;
         this.sender = sender;
         this.wake = wake;
@@ -88,14 +88,16 @@ public final class ForwardedIntake implements ForwardedCommand.Replier {
     }
 
     private void take(ForwardedProposal request) {
-        int length;
+        Optional<ProposalRefusedException> refusal;
         try {
-            length = Proposal.commandBytes(request.kind(), request.command());
+            refusal = check.refusalOf(request.kind(), request.command());
         } catch (IllegalArgumentException e) {
             return; // malformed
         }
         ForwardedCommand command = new ForwardedCommand(request, this);
-        if (length > maxCommandBytes) {
+        if (refusal.isPresent() && refusal.get().reason() == ProposalRefusedException.Reason.INVALID) {
+            reply(ForwardedFailure.invalid(term, self, request.from(), request.id()));
+        } else if (refusal.isPresent()) {
             fail(request, Reason.TOO_LARGE, Optional.empty());
         } else if (!pendingBytes.tryReserve(command.sizeBytes())) {
             fail(request, Reason.OVERLOADED, Optional.empty());

@@ -111,6 +111,12 @@ public final class Forwarder {
     }
 
     private RaftException failureOf(ForwardedFailure reply) {
+        if (reply.isInvalid()) {
+            return refused(
+                    ProposalRefusedException.Reason.INVALID,
+                    "invalid command: the validator of leader " + reply.from()
+                            + " rejected it; propose it there to see why");
+        }
         return switch (reply.reason()) {
             case UNKNOWN ->
                 new OutcomeUnknownException("the leader cannot report the outcome of the forwarded command");

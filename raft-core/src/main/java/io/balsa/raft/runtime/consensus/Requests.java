@@ -76,6 +76,25 @@ public final class Requests extends NoticeAdapter {
         notices.forEach(notice -> notice.dispatch(admin));
     }
 
+    /** Refuses the proposals that require another term, and returns the rest. */
+    List<Proposal> fence(List<Proposal> arrived, long currentTerm) {
+        for (Proposal proposal : arrived) {
+            if (!proposal.allowsTerm(currentTerm)) {
+                fail(
+                        arrived.stream()
+                                .filter(each -> !each.allowsTerm(currentTerm))
+                                .toList(),
+                        new ProposalRefusedException(
+                                ProposalRefusedException.Reason.WRONG_TERM,
+                                "the command requires a term other than the current one, " + currentTerm));
+                return arrived.stream()
+                        .filter(each -> each.allowsTerm(currentTerm))
+                        .toList();
+            }
+        }
+        return arrived;
+    }
+
     /** Numbers a batch that the core is about to be given. Its notices come in the order of the batches. */
     long propose(List<Proposal> batch) {
         proposed.add(new Proposed(++lastBatch, 0, batch));

@@ -2,9 +2,7 @@ package io.balsa.raft.runtime.request;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /** A command and its caller's future. Passes to the consensus agent and, once committed, to the apply agent. */
@@ -13,6 +11,9 @@ public class Proposal {
     /** Charged per command, so that empty commands are bounded too. */
     private static final int OVERHEAD_BYTES = 64;
 
+    private static final long ANY_TERM = 0;
+
+    private final long term;
     private final EntryKind kind;
     private final byte[] command;
     private final CompletableFuture<Applied> future = new CompletableFuture<>();
@@ -22,22 +23,25 @@ public class Proposal {
     }
 
     public Proposal(EntryKind kind, byte[] command) {
+        this(ANY_TERM, kind, command);
+    }
+
+    private Proposal(long term, EntryKind kind, byte[] command) {
+        this.term = term;
         this.kind = kind;
         this.command = command;
     }
 
-    /**
-     * How long the command of such an entry is, without what the library adds to it.
-     *
-     * @throws IllegalArgumentException if the bytes are no such entry
-     */
-    public static int commandBytes(EntryKind kind, byte[] payload) {
-        if (kind == EntryKind.SESSION) {
-            return SessionRequest.decode(ByteBuffer.wrap(payload)) instanceof SessionRequest.Command command
-                    ? command.command().remaining()
-                    : 0;
+    /** A command that may be appended in this term only. */
+    public static Proposal inTerm(long term, byte[] command) {
+        if (term < 1) {
+            throw new IllegalArgumentException("a term must be positive, not " + term);
         }
-        return payload.length;
+        return new Proposal(term, EntryKind.COMMAND, command);
+    }
+
+    public final boolean allowsTerm(long currentTerm) {
+        return term == ANY_TERM || term == currentTerm;
     }
 
     public final EntryKind kind() {

@@ -9,10 +9,10 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
-import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -76,7 +76,7 @@ final class GroupFormatTest {
 
     @Test
     void aClientCannotSubmitAnActivation() {
-        assertThatThrownBy(() -> Proposal.commandBytes(EntryKind.SESSION, STATE.encode()))
+        assertThatThrownBy(() -> SessionRequest.decode(ByteBuffer.wrap(STATE.encode())))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

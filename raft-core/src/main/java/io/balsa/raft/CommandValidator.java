@@ -1,0 +1,25 @@
+package io.balsa.raft;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Checks a command before it is appended. A command that makes {@link StateMachine#apply} throw stops every node, again
+ * at each restart; a validator keeps it out of the log. Pass one to {@link RaftNode.Builder#validator}, or implement
+ * this interface in the state machine.
+ *
+ * <p>A node validates every command proposed to it, in a session or not, and the leader also validates those forwarded
+ * to it. Entries already in the log are not validated.
+ *
+ * <p><b>Threads.</b> Called concurrently, by proposing threads and by the leader's consensus thread, so it must be fast
+ * and must not block. It must not read the replicated state, which may change before the command is applied.
+ */
+@FunctionalInterface
+public interface CommandValidator {
+
+    /**
+     * Returns normally to accept the command. Anything thrown refuses it as {@link ProposalRefusedException.Reason#INVALID}.
+     *
+     * @param command a read-only view of the proposed bytes, valid during the call
+     */
+    void validate(ByteBuffer command);
+}

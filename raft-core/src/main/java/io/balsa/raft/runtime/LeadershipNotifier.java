@@ -1,0 +1,162 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.storage.EntryRun;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls a node's {@link LeadershipListener}s. A leader is caught up once it has applied an entry of its own term.
+ *
+ * <p>Changes are not queued: each listener is moved from the term it last saw to the current one. Thread-safe; no lock
+ * is held while a listener or its executor runs.
+ */
+final class LeadershipNotifier implements Probe {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+    private static final long NO_TERM = 0;
+
+    private final NodeId self;
+    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    private volatile long leadingTerm;
+    private volatile long appliedTerm;
+    private volatile boolean stopped;
+
+    LeadershipNotifier(NodeId self) {
+        this.self = self;
+    }
+
+    LeadershipListener.Registration add(LeadershipListener listener, Executor executor) {
+        Subscriber subscriber = new Subscriber(listener, executor);
+        subscribers.add(subscriber);
+        subscriber.schedule();
+        return subscriber;
+    }
+
+    @Override
+    public void onDispatched(Ready ready) {
+        long term = ready.role() == RaftRole.LEADER ? ready.term() : NO_TERM;
+        if (term != leadingTerm) {
+            leadingTerm = term;
+            subscribers.forEach(Subscriber::schedule);
+        }
+    }
+
+    @Override
+    public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
+        if (run.term() != appliedTerm) {
+            appliedTerm = run.term();
+            subscribers.forEach(Subscriber::schedule);
+        }
+    }
+
+    /** Reports the loss of any leadership, for good. */
+    void stop() {
+        stopped = true;
+        subscribers.forEach(Subscriber::schedule);
+    }
+
+    /** Waits for outstanding calls, unless the caller is itself a listener. */
+    synchronized void awaitDelivered(long nanos) {
+        if (subscribers.stream().anyMatch(each -> Thread.currentThread().equals(each.thread))) {
+            return;
+        }
+        long deadline = System.nanoTime() + nanos;
+        try {
+            while (subscribers.stream().anyMatch(each -> each.scheduled)) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0) {
+                    LOG.warn("node={} is closing before a leadership listener has returned", self.value());
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Its mutable fields are guarded by the notifier. */
+    private final class Subscriber implements LeadershipListener.Registration {
+
+        private final LeadershipListener listener;
+        private final Executor executor;
+        private long reportedTerm;
+        private boolean scheduled;
+        private boolean removed;
+        private @Nullable Thread thread;
+
+        Subscriber(LeadershipListener listener, Executor executor) {
+            this.listener = listener;
+            this.executor = executor;
+        }
+
+        private long currentTerm() {
+            long term = leadingTerm;
+            return stopped || removed || term != appliedTerm ? NO_TERM : term;
+        }
+
+        void schedule() {
+            synchronized (LeadershipNotifier.this) {
+                if (scheduled || reportedTerm == currentTerm()) {
+                    return;
+                }
+                scheduled = true;
+            }
+            try {
+                executor.execute(this::deliver);
+            } catch (Throwable e) { // the executor is closed or broken; the loss must still be reported
+                deliver();
+            }
+        }
+
+        private void deliver() {
+            for (Runnable call = nextCall(); call != null; call = nextCall()) {
+                try {
+                    call.run();
+                } catch (Throwable e) {
+                    LOG.warn("node={} ignored the failure of a leadership listener", self.value(), e);
+                }
+            }
+        }
+
+        private @Nullable Runnable nextCall() {
+            synchronized (LeadershipNotifier.this) {
+                long from = reportedTerm;
+                long to = currentTerm();
+                if (from == to) {
+                    scheduled = false;
+                    thread = null;
+                    LeadershipNotifier.this.notifyAll();
+                    return null;
+                }
+                thread = Thread.currentThread();
+                if (from != NO_TERM) {
+                    reportedTerm = NO_TERM;
+                    return () -> listener.leadershipLost(from);
+                }
+                reportedTerm = to;
+                return () -> listener.leadershipGained(to);
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (LeadershipNotifier.this) {
+                removed = true;
+                subscribers.remove(this);
+                LeadershipNotifier.this.notifyAll();
+            }
+            schedule();
+        }
+    }
+}

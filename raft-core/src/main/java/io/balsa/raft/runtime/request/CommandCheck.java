@@ -1,0 +1,60 @@
+package io.balsa.raft.runtime.request;
+
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Checks the size and validity of local and forwarded proposals before they are queued. Thread-safe. */
+public final class CommandCheck {
+
+    private final int maxCommandBytes;
+    private final List<CommandValidator> validators;
+
+    public CommandCheck(NodeParts parts) {
+        maxCommandBytes = parts.config().maxCommandBytes();
+        validators = new ArrayList<>(parts.options().validators());
+        if (parts.stateMachine() instanceof CommandValidator own) {
+            validators.add(own);
+        }
+    }
+
+    /**
+     * Why the entry must not be appended; empty if it may be.
+     *
+     * @throws IllegalArgumentException if the payload is a malformed session request
+     */
+    public Optional<ProposalRefusedException> refusalOf(EntryKind kind, byte[] payload) {
+        if (kind != EntryKind.SESSION) {
+            return check(payload, 0);
+        }
+        return SessionRequest.decode(ByteBuffer.wrap(payload)) instanceof SessionRequest.Command
+                ? check(payload, SessionRequest.COMMAND_AT)
+                : Optional.empty();
+    }
+
+    private Optional<ProposalRefusedException> check(byte[] payload, int offset) {
+        int size = payload.length - offset;
+        if (size > maxCommandBytes) {
+            return Optional.of(new ProposalRefusedException(
+                    Reason.TOO_LARGE,
+                    "a command of " + size + " bytes, but at most " + maxCommandBytes + " are allowed"));
+        }
+        for (CommandValidator validator : validators) {
+            try {
+                validator.validate(ByteBuffer.wrap(payload).slice(offset, size).asReadOnlyBuffer());
+            } catch (Throwable e) { // such as a parser's stack overflow: no command may stop the leader
+                String detail = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
+                return Optional.of(new ProposalRefusedException(Reason.INVALID, "invalid command: " + detail, e));
+            }
+        }
+        return Optional.empty();
+    }
+}

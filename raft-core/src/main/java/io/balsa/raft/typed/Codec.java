@@ -1,0 +1,65 @@
+package io.balsa.raft.typed;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Converts values to bytes and back. The {@code raft-jackson} module has one for records and sealed types.
+ *
+ * <p>A codec must be thread-safe. Commands and snapshots outlive releases, so it must keep decoding what it once wrote.
+ * Nodes compare their encoded results to detect divergence, so equal results must give equal bytes on every node.
+ *
+ * @param <T> the type of the values
+ */
+public interface Codec<T> {
+
+    /** Encodes a value into a new array. */
+    byte[] encode(T value);
+
+    /** Decodes a value, or throws an unchecked exception if the bytes are invalid. Must not modify the array. */
+    T decode(byte[] bytes);
+
+    /** A codec made of two functions. */
+    static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder) {
+        Objects.requireNonNull(encoder, "encoder");
+        Objects.requireNonNull(decoder, "decoder");
+        return new Codec<>() {
+            @Override
+            public byte[] encode(T value) {
+                return encoder.apply(value);
+            }
+
+            @Override
+            public T decode(byte[] bytes) {
+                return decoder.apply(bytes);
+            }
+        };
+    }
+
+    /** Strings as UTF-8. Decoding rejects malformed input. */
+    static Codec<String> utf8() {
+        return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> {
+            try {
+                return StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(ByteBuffer.wrap(bytes))
+                        .toString();
+            } catch (CharacterCodingException e) {
+                throw new IllegalArgumentException("not UTF-8 text", e);
+            }
+        });
+    }
+
+    /** Numbers as eight big-endian bytes. */
+    static Codec<Long> int64() {
+        return of(number -> ByteBuffer.allocate(Long.BYTES).putLong(number).array(), bytes -> {
+            if (bytes.length != Long.BYTES) {
+                throw new IllegalArgumentException("expected 8 bytes, not " + bytes.length);
+            }
+            return ByteBuffer.wrap(bytes).getLong();
+        });
+    }
+}

@@ -1,0 +1,26 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The channel to a node in this process. */
+record NodeChannel(RaftNode node, Function<byte[], CompletableFuture<Applied>> proposer) implements ServiceChannel {
+
+    @Override
+    public CompletableFuture<Applied> propose(byte[] command) {
+        return proposer.apply(command);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
+        return node.query(policy, query);
+    }
+
+    @Override
+    public CompletableFuture<Applied> proposeInTerm(long term, byte[] command) {
+        return node.proposeInTerm(term, command);
+    }
+}

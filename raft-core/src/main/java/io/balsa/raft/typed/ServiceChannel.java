@@ -1,0 +1,25 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import java.util.concurrent.CompletableFuture;
+
+/** Carries encoded commands and queries to a replicated service. The implementation decides on routing and retries. */
+public interface ServiceChannel {
+
+    /** Proposes a command, taking ownership of the array; see {@link RaftNode#propose}. */
+    CompletableFuture<Applied> propose(byte[] command);
+
+    /** Runs a query, taking ownership of the array; see {@link RaftNode#query}. */
+    CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query);
+
+    /**
+     * Proposes a command for one term; see {@link RaftNode#proposeInTerm}.
+     *
+     * @throws UnsupportedOperationException by default
+     */
+    default CompletableFuture<Applied> proposeInTerm(long term, byte[] command) {
+        throw new UnsupportedOperationException("conditional proposals need a client of a local node");
+    }
+}

@@ -1,0 +1,148 @@
+package io.balsa.raft.typed;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state machine that works on decoded commands and queries. Commands that do not decode are refused before they reach
+ * the log. The rules of {@link StateMachine} apply.
+ *
+ * <pre>{@code
+ * final class Counter extends TypedStateMachine<Long, Long, String, Long> {
+ *     private final State<Long> total = state(0L, Codec.int64());
+ *
+ *     Counter() { super(new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64())); }
+ *
+ *     protected Long execute(Long amount) { return total.set(total.get() + amount); }
+ *
+ *     protected Long read(String query) { return total.get(); }
+ * }
+ * }</pre>
+ *
+ * @param <C> commands
+ * @param <R> results of commands
+ * @param <Q> queries
+ * @param <A> results of queries
+ */
+public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, CommandValidator, QueryHandler {
+
+    private final Protocol<C, R, Q, A> protocol;
+    private @Nullable State<?> state;
+
+    /** A state machine that uses these codecs. */
+    protected TypedStateMachine(Protocol<C, R, Q, A> protocol) {
+        this.protocol = Objects.requireNonNull(protocol, "protocol");
+    }
+
+    /** Applies a committed command, deterministically. An exception stops the node: report a rejection through the result. */
+    protected abstract R execute(C command);
+
+    /** Evaluates a query without changing the state. The result is encoded at once, so it need not be a copy. */
+    protected abstract A read(Q query);
+
+    /** Throws to refuse a command before it is appended. Like any {@link CommandValidator}, it must not read the state. */
+    protected void check(C command) {}
+
+    /**
+     * Declares the value that snapshots save and restore. Call it once, during construction. Commands wait while the whole
+     * value is encoded in memory, so for a large state override {@link #snapshot} and {@link #restore} instead.
+     *
+     * @param initial copied through the codec, so that new and restored nodes use the same collection classes
+     * @throws IllegalStateException if a state was already declared
+     */
+    protected final <S> State<S> state(S initial, Codec<S> codec) {
+        if (state != null) {
+            throw new IllegalStateException("the state is already declared; combine several values in one record");
+        }
+        State<S> declared = new State<>(codec, codec.decode(codec.encode(initial)));
+        state = declared;
+        return declared;
+    }
+
+    /** The codecs, from which to create a client. */
+    public final Protocol<C, R, Q, A> protocol() {
+        return protocol;
+    }
+
+    @Override
+    public final void validate(ByteBuffer command) {
+        byte[] bytes = new byte[command.remaining()];
+        command.get(bytes);
+        check(Objects.requireNonNull(protocol.commands().decode(bytes), "the command is null"));
+    }
+
+    /** Decodes and executes a command. Override it to see the command's index and term. */
+    @Override
+    public byte[] apply(Command command) {
+        return protocol.results().encode(execute(protocol.commands().decode(command.data())));
+    }
+
+    @Override
+    public final byte[] query(byte[] query) {
+        Q decoded = Objects.requireNonNull(protocol.queries().decode(query), "the query is null");
+        return protocol.queryResults().encode(read(decoded));
+    }
+
+    @Override
+    public Optional<SnapshotWriter> snapshot() {
+        return state == null ? Optional.empty() : Optional.of(state.capture());
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        if (state == null) {
+            StateMachine.super.restore(in);
+        } else {
+            state.restore(in.readAllBytes());
+        }
+    }
+
+    /**
+     * Holds the replicated value, which may be mutable. Apply thread only.
+     *
+     * @param <S> the type of the value
+     */
+    public static final class State<S> {
+
+        private final Codec<S> codec;
+        private S value;
+
+        private State(Codec<S> codec, S value) {
+            this.codec = codec;
+            this.value = value;
+        }
+
+        /** The current value. Do not keep it in another field: restoring a snapshot replaces it. */
+        public S get() {
+            return value;
+        }
+
+        /** Replaces the value and returns the new one. */
+        public S set(S next) {
+            value = next;
+            return next;
+        }
+
+        private SnapshotWriter capture() {
+            byte[] bytes = codec.encode(value);
+            return out -> out.write(bytes);
+        }
+
+        private void restore(byte[] bytes) throws IOException {
+            try {
+                value = codec.decode(bytes);
+            } catch (RuntimeException e) {
+                throw new IOException("cannot decode the state in the snapshot: " + e.getMessage(), e);
+            }
+        }
+    }
+}
