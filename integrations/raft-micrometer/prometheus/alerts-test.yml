@@ -1,0 +1,113 @@
+# Run with "promtool test rules". Each case lists every alert that fired at any time.
+rule_files: [alerts.yml]
+evaluation_interval: 30s
+tests:
+  - name: a healthy single node raises nothing
+    interval: 30s
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 1+0x30}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 0+30x30}
+      - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples: []
+
+  - name: another cluster's leader does not hide an outage
+    interval: 30s
+    input_series:
+      - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 0+0x30}
+      - {series: 'raft_has_leader{job="ledger", instance="b"}', values: 1+0x30}
+      - {series: 'raft_peer_lag_entries{job="ledger", instance="b"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftNoLeader", instance="a"}', value: 1}
+
+  - name: an election raises nothing
+    interval: 30s
+    input_series:
+      - {series: 'raft_has_leader{job="ledger", instance="a"}', values: 1 0 1+0x28}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples: []
+
+  - name: a Raft node is down, and an unrelated job is ignored
+    interval: 30s
+    input_series:
+      - {series: 'up{job="ledger", instance="a"}', values: 1 0+0x29}
+      - {series: 'raft_uptime_seconds{job="ledger", instance="a"}', values: 5 stale}
+      - {series: 'up{job="web", instance="b"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftServerDown", instance="a"}', value: 1}
+
+  - name: a node is quarantined
+    interval: 30s
+    input_series:
+      - {series: 'raft_quarantined{job="ledger", instance="a"}', values: 0 1+0x29}
+      - {series: 'raft_quarantined{job="ledger", instance="b"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftQuarantined", instance="a"}', value: 1}
+
+  - name: leadership is unstable
+    interval: 30s
+    input_series:
+      - {series: 'raft_leader_changes_total{job="ledger", instance="a"}', values: 0+1x30}
+      - {series: 'raft_leader_changes_total{job="ledger", instance="b"}', values: 1+0x15 2+0x14}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftLeaderChangesOften", instance="a"}', value: 1}
+
+  - name: only lasting lag is reported
+    interval: 30s
+    input_series:
+      - {series: 'raft_peer_lag_entries{job="ledger", instance="a"}', values: 20000+0x30}
+      - {series: 'raft_peer_lag_entries{job="ledger", instance="b"}', values: 20000+0x5 NaN 0+0x23}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftFollowerLags", instance="a"}', value: 1}
+
+  - name: only a lasting apply backlog is reported
+    interval: 30s
+    input_series:
+      - {series: 'raft_entries_to_apply{job="ledger", instance="a"}', values: 20000+0x30}
+      - {series: 'raft_entries_to_apply{job="ledger", instance="b"}', values: 20000 0+0x29}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftStateMachineLags", instance="a"}', value: 1}
+
+  - name: a disk stalls
+    interval: 30s
+    input_series:
+      - {series: 'raft_oldest_write_seconds{job="ledger", instance="a"}', values: 0 2+30x29}
+      - {series: 'raft_oldest_write_seconds{job="ledger", instance="b"}', values: 0.01+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftDiskStalls", instance="a"}', value: 1}
+
+  - name: only repeated refusals are reported
+    interval: 30s
+    input_series:
+      - {series: 'raft_refused_total{job="ledger", instance="a"}', values: 0+5x30}
+      - {series: 'raft_refused_total{job="ledger", instance="b"}', values: 0 0 3+0x28}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftRefuses", instance="a"}', value: 1}

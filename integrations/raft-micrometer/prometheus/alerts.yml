@@ -1,0 +1,42 @@
+groups:
+  - name: raft
+    rules:
+      # Covers every job that has reported Raft metrics within a day.
+      - alert: RaftServerDown
+        expr: up == 0 and on (job) last_over_time(raft_uptime_seconds[1d])
+        for: 1m
+        annotations:
+          summary: Prometheus cannot scrape the node.
+      # Per node, so that one cluster's leader cannot hide another cluster's outage.
+      - alert: RaftNoLeader
+        expr: raft_has_leader == 0
+        for: 30s
+        annotations:
+          summary: The node knows no leader.
+      - alert: RaftQuarantined
+        expr: raft_quarantined == 1
+        annotations:
+          summary: The state machine has diverged from the majority.
+      - alert: RaftLeaderChangesOften
+        expr: increase(raft_leader_changes_total[15m]) > 5
+        annotations:
+          summary: The leader changed more than 5 times in 15 minutes.
+      - alert: RaftFollowerLags
+        expr: raft_peer_lag_entries > 10000
+        for: 5m
+        annotations:
+          summary: A follower is more than 10,000 entries behind.
+      - alert: RaftStateMachineLags
+        expr: raft_entries_to_apply > 10000
+        for: 1m
+        annotations:
+          summary: More than 10,000 committed entries are not applied.
+      - alert: RaftDiskStalls
+        expr: raft_oldest_write_seconds > 1
+        annotations:
+          summary: A log write has been pending for more than a second.
+      - alert: RaftRefuses
+        expr: rate(raft_refused_total[5m]) > 0
+        for: 5m
+        annotations:
+          summary: The node keeps refusing requests.
