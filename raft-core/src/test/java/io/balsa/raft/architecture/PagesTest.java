@@ -125,10 +125,9 @@ final class PagesTest {
     /** Those of all modules, as they stand below {@code src}. */
     private static List<Path> sources(String folder) throws IOException {
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(SourceFile.reactorRoot())) {
-            for (Path root : modules.map(module -> module.resolve("src").resolve(folder))
-                    .filter(Files::isDirectory)
-                    .toList()) {
+        for (String module : SourceFile.modules()) {
+            Path root = SourceFile.reactorRoot().resolve(module).resolve("src").resolve(folder);
+            if (Files.isDirectory(root)) {
                 try (Stream<Path> files = Files.walk(root)) {
                     files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
                 }

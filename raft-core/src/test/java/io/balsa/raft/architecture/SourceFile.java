@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.StandardJavaFileManager;
@@ -25,12 +24,21 @@ record SourceFile(String module, String path, List<String> lines, CompilationUni
     /** Reads the sources below {@code folder}, such as src/main/java, of all modules of the reactor. */
     static List<SourceFile> ofAllModules(String folder) {
         Path root = reactorRoot();
-        List<SourceFile> all = new ArrayList<>();
-        Matcher module = MODULE.matcher(read(root.resolve("pom.xml")));
-        while (module.find()) {
-            all.addAll(ofModule(root, module.group(1), folder));
-        }
-        return all;
+        return modules().stream()
+                .flatMap(module -> ofModule(root, module, folder).stream())
+                .toList();
+    }
+
+    /** The directories of the reactor's modules, relative to its root. */
+    static List<String> modules() {
+        return MODULE.matcher(pomOf("."))
+                .results()
+                .map(module -> module.group(1))
+                .toList();
+    }
+
+    static String pomOf(String module) {
+        return read(reactorRoot().resolve(module).resolve("pom.xml"));
     }
 
     /** The folder that holds all modules: tests run in the folder of theirs. */

@@ -12,6 +12,7 @@ import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,9 +38,13 @@ final class TidyTest {
     private static final int MAX_PARAMETERS_OF_A_CONSTRUCTOR = 8;
     private static final int MAX_COMPONENTS_OF_A_RECORD = 10;
 
-    /** What a user puts on the module path. Examples and benchmarks are programs: they may print and wait. */
-    private static final Set<String> LIBRARY =
-            Set.of("raft-core", "raft-storage-file", "raft-transport-http", "raft-testkit");
+    /** The modules that are not libraries. Programs may print and wait. */
+    private static final Set<String> NOT_LIBRARY =
+            Set.of("raft-bom", "raft-cli", "raft-examples", "integrations/ledger-example", "benchmarks");
+
+    private static final List<String> LIBRARY = SourceFile.modules().stream()
+            .filter(module -> !NOT_LIBRARY.contains(module))
+            .toList();
 
     /** One that is no longer needed fails its rule, so this list only gets shorter. */
     private static final List<Exemption> EXEMPTIONS = List.of(
@@ -180,20 +185,19 @@ final class TidyTest {
     }
 
     @Test
-    @DisplayName("of a library are checked by every guard once they export a package")
+    @DisplayName("of a library are checked by every guard")
     void noGuardIsSwitchedOff() {
-        List<String> offences = new ArrayList<>();
-        for (String module : new TreeSet<>(LIBRARY)) {
-            boolean exports = MAIN.stream()
-                    .anyMatch(file -> file.module().equals(module)
-                            && !exportedPackages(file).isEmpty());
-            String pom =
-                    SourceFile.read(SourceFile.reactorRoot().resolve(module).resolve("pom.xml"));
-            if (exports && pom.contains("skip>true<")) {
-                offences.add(module + "/pom.xml");
-            }
-        }
-        assertThat(offences).as("these POMs skip a check").isEmpty();
+        assertThat(LIBRARY).noneMatch(module -> SourceFile.pomOf(module).contains("skip>true<"));
+    }
+
+    @Test
+    @DisplayName("of a library are in the BOM, which the packaging and compatibility checks read")
+    void librariesAreInTheBom() {
+        String bom = SourceFile.pomOf("raft-bom");
+
+        assertThat(LIBRARY)
+                .allMatch(
+                        module -> bom.contains("<artifactId>" + Path.of(module).getFileName() + "<"));
     }
 
     private static void holdForMethods(String rule, BiFunction<SourceFile, TreePath, String> check) {
@@ -277,6 +281,12 @@ final class TidyTest {
     private static Set<String> exportedPackages() {
         Set<String> exported = new TreeSet<>();
         MAIN.forEach(file -> exported.addAll(exportedPackages(file)));
+        // A library without a module-info exports all its packages.
+        List<String> automatic = new ArrayList<>(LIBRARY);
+        MAIN.stream().filter(file -> file.unit().getModule() != null).forEach(file -> automatic.remove(file.module()));
+        MAIN.stream()
+                .filter(file -> automatic.contains(file.module()))
+                .forEach(file -> exported.add(file.packageName()));
         return exported;
     }
 
