@@ -40,6 +40,48 @@ require() {
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@"
 }
 
+# Puts promtool on the PATH. Debian's package is only unpacked, because installing it starts a Prometheus server.
+require_promtool() {
+    local directory=$PWD/target/promtool package=promtool
+    PATH=$PATH:$directory/usr/bin
+    if command -v promtool >/dev/null; then
+        return
+    fi
+    command -v apt-get >/dev/null || fail "promtool is not on the PATH. It comes with Prometheus."
+    ((EUID != 0)) || apt-get update -q
+    apt-cache show promtool 2>/dev/null | grep '^Version:' >/dev/null || package=prometheus # Debian 12
+    rm -rf "$directory"
+    mkdir -p "$directory"
+    (cd "$directory" && apt-get download -q "$package" && dpkg-deb --extract ./*.deb .)
+}
+
+require_browser() {
+    require chromium chromium
+    require chromedriver chromium-driver
+}
+
+# modules TREE: prints the directory of each Maven module.
+modules() {
+    sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$1/pom.xml"
+}
+
+# libraries TREE: prints the directory of each module that the BOM lists.
+libraries() {
+    local module
+    for module in $(modules "$1"); do
+        if [[ "$module" != raft-bom ]] && grep -qF "<artifactId>${module##*/}<" "$1/raft-bom/pom.xml"; then
+            echo "$module"
+        fi
+    done
+}
+
+# copy_sources DIRECTORY [PATH...]: copies the files that git does not ignore.
+copy_sources() {
+    rm -rf "$1"
+    mkdir -p "$1"
+    git ls-files -z --cached --others --exclude-standard -- "${@:2}" | tar -c --null --ignore-failed-read -T - | tar -x -C "$1"
+}
+
 jdk25_home() {
     local jdk candidates=(/usr/lib/jvm/*)
     [[ -z "${JAVA25_HOME:-}" ]] || candidates=("$JAVA25_HOME")
@@ -55,12 +97,16 @@ jdk25_home() {
 # Puts java and jar of Maven's JDK first.
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH
 
+# Concurrent builds share the local repository. Without resuming, each download has a temporary file of its own.
+export MAVEN_OPTS="-Daether.connector.resumeDownloads=false ${MAVEN_OPTS:-}"
+
 maven() {
     mvn -B -ntp -Drevision.name="$(git rev-parse --short HEAD)" "$@"
 }
 
+# build_jars [MAVEN_ARGUMENT...]
 build_jars() {
-    maven -q package -Dmaven.test.skip
+    maven -q package -Dmaven.test.skip "$@"
 }
 
 # run_tests TAGS [MAVEN_ARGUMENT...]: fails if no test ran, so that renaming a class cannot empty a step.
@@ -80,9 +126,9 @@ run_process_tests() {
     run_tests "$1" -Dtest=None -Dit.test="$2" -Dtest.jit=1 -pl raft-examples -am "${@:3}"
 }
 
-# Like run_tests. Naming the driver makes the browser tests mandatory.
-run_tests_with_browser() {
-    require chromium chromium
-    require chromedriver chromium-driver
+# Like run_tests, with Chromium and promtool. Naming the driver makes the browser tests mandatory.
+run_tests_with_tools() {
+    require_browser
+    require_promtool
     run_tests "$@" -Dchromium="$(command -v chromium)" -Dchromedriver="$(command -v chromedriver)"
 }
