@@ -1,0 +1,123 @@
+package io.balsa.raft.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.HashAnswer;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.Transport;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+
+/**
+ * Exchanges client addresses in frames of a reserved group, which earlier releases ignore. Because they first decode
+ * every frame and warn if that fails, a {@link HashAnswer} serves as the envelope for a kind and an address. Thread-safe.
+ */
+public final class ClientDirectory implements ClientAddresses {
+
+    /** The reserved group. */
+    public static final int GROUP = -100;
+
+    private static final long ANNOUNCEMENT = 1;
+    /** An announcement whose sender lacks the receiver's address. */
+    private static final long QUESTION = 2;
+
+    private final NodeId self;
+    private final Transport transport;
+    private final Supplier<Collection<NodeId>> members;
+    private final Map<NodeId, String> addresses = new ConcurrentSkipListMap<>();
+
+    /** The members must be empty while the transport is not running. */
+    public ClientDirectory(NodeId self, Transport transport, Supplier<Collection<NodeId>> members) {
+        this.self = self;
+        this.transport = transport;
+        this.members = members;
+    }
+
+    @Override
+    public void announce(String address) {
+        if (address.isBlank() || address.getBytes(UTF_8).length > Member.MAX_ADDRESS_LENGTH) {
+            throw new IllegalArgumentException("a client address must have 1 to " + Member.MAX_ADDRESS_LENGTH + " bytes");
+        }
+        addresses.put(self, address);
+        Collection<NodeId> current = members.get();
+        if (current.isEmpty()) {
+            return;
+        }
+        addresses.keySet().removeIf(id -> !id.equals(self) && !current.contains(id));
+        for (NodeId peer : current) {
+            if (!peer.equals(self)) {
+                send(peer, addresses.containsKey(peer) ? ANNOUNCEMENT : QUESTION, address);
+            }
+        }
+        transport.flush();
+    }
+
+    /** A receiver that takes the frames of {@link #GROUP} and passes on everything else. */
+    public Transport.Receiver inFrontOf(Transport.Receiver next) {
+        return new Transport.Receiver() {
+            @Override
+            public void onFrame(NodeId from, int group, ByteBuffer payload) {
+                if (group != GROUP || !receive(from, payload.duplicate())) {
+                    next.onFrame(from, group, payload);
+                }
+            }
+
+            @Override
+            public void onUnreachable(NodeId peer) {
+                next.onUnreachable(peer);
+            }
+
+            @Override
+            public void onGone(NodeId peer) {
+                next.onGone(peer);
+            }
+        };
+    }
+
+    private boolean receive(NodeId from, ByteBuffer payload) {
+        try {
+            if (MessageCodec.decode(payload) instanceof HashAnswer envelope
+                    && envelope.span().length <= Member.MAX_ADDRESS_LENGTH) {
+                learn(from, envelope.life(), new String(envelope.span(), UTF_8));
+                return true;
+            }
+            return false;
+        } catch (MalformedMessageException e) {
+            return false; // the next receiver reports it
+        }
+    }
+
+    private void learn(NodeId from, long kind, String address) {
+        boolean fits = addresses.containsKey(from) || addresses.size() < Membership.MAX_MEMBERS;
+        if (fits && (kind == ANNOUNCEMENT || kind == QUESTION)) {
+            addresses.put(from, address);
+        }
+        String own = addresses.get(self);
+        if (kind == QUESTION && own != null && !members.get().isEmpty()) {
+            send(from, ANNOUNCEMENT, own);
+            transport.flush();
+        }
+    }
+
+    private void send(NodeId peer, long kind, String address) {
+        HashAnswer envelope = new HashAnswer(0, self, peer, kind, address.getBytes(UTF_8));
+        transport.send(peer, new Frame(GROUP, Lane.URGENT, MessageCodec.encode(envelope)));
+    }
+
+    @Override
+    public Map<NodeId, String> known() {
+        return Collections.unmodifiableMap(new TreeMap<>(addresses));
+    }
+}
