@@ -1,6 +1,8 @@
 package io.balsa.raft.storage;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A snapshot being written, invisible until {@link #commit}. Not thread-safe.
@@ -9,7 +11,10 @@ import java.nio.ByteBuffer;
  */
 public interface SnapshotSink extends AutoCloseable {
 
-    /** The offset of the next write. Starts above 0 when a transfer resumes. */
+    /**
+     * The offset of the next write. Starts above 0 when a transfer resumes. While a file set is received, a write may move
+     * it past content that the storage already has, or back if that content turns out to be corrupt.
+     */
     long position();
 
     /**
@@ -19,6 +24,18 @@ public interface SnapshotSink extends AutoCloseable {
      * @throws StorageException on failure
      */
     void write(ByteBuffer bytes);
+
+    /**
+     * Writes a file set as the whole content of a local snapshot; only {@link #commit} or {@link #close} may follow. The
+     * default writes its {@linkplain FileManifest stream}. A storage may link the files instead, if the snapshot reads back
+     * as that same stream.
+     *
+     * @throws IOException if the files are unreadable or invalid, or {@code progress} cancels; the sink can only be closed
+     * @throws StorageException on failure
+     */
+    default void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress) throws IOException {
+        FileManifest.writeStream(files, this::write, progress);
+    }
 
     /**
      * Makes the snapshot durable, then atomically visible.

@@ -1,6 +1,8 @@
 package io.balsa.raft.storage;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 /** A snapshot open for reading. It stays readable until closed, even if superseded and deleted. Not thread-safe. */
 public interface SnapshotSource extends AutoCloseable {
@@ -15,6 +17,16 @@ public interface SnapshotSource extends AutoCloseable {
      * @throws StorageException if the bytes are unreadable or corrupt; none of them is returned
      */
     int read(long position, ByteBuffer into);
+
+    /**
+     * Makes {@code target} a hard link to the named file of a file-set snapshot, without verifying the file.
+     *
+     * @return false, the default, if the caller must copy the file from the stream
+     * @throws IOException on failure
+     */
+    default boolean link(String name, Path target) throws IOException {
+        return false;
+    }
 
     @Override
     void close();

@@ -34,6 +34,20 @@ public interface Storage extends AutoCloseable {
     StoredState open(NodeIdentity identity, Membership founding);
 
     /**
+     * Announces, before {@link #open}, that the state machine resumes from its own data at this index. If the log is intact
+     * and reaches the index, {@code open} may leave the verification of a snapshot at or below it to {@link #scrub}. The
+     * default does nothing.
+     */
+    default void deferSnapshotVerification(long appliedIndex) {}
+
+    /**
+     * Asks the coming {@link #open} to discard all snapshots and the log, because a snapshot may hold diverged state. It does so
+     * only if the store has this id and a snapshot, and another voter exists. Identity, term and vote stay, and
+     * {@link StoredState#promised} reports where the log ended. The default does nothing.
+     */
+    default void discardOnOpen(long storeId) {}
+
+    /**
      * Writes term and vote atomically. Durable when the next {@link #sync} returns, and no later than any entry
      * appended afterwards.
      *

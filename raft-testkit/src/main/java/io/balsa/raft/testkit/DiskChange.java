@@ -105,6 +105,11 @@ final class DiskChange {
         return sizeBefore;
     }
 
+    /** The name that a change of names creates or, failing that, removes. */
+    String name() {
+        return added.or(() -> removed).orElseThrow();
+    }
+
     void rename(Map<String, SimulatedFile> names) {
         removed.ifPresent(name -> names.remove(name, file));
         added.ifPresent(name -> names.put(name, file));

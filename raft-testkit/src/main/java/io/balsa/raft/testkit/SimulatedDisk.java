@@ -3,16 +3,21 @@ package io.balsa.raft.testkit;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,8 +137,9 @@ public final class SimulatedDisk implements Disk {
     private final List<SimulatedFile> openFiles = new ArrayList<>(); // once for each open handle
     private final IdentityHashMap<SimulatedFile, Object> lockOwners = new IdentityHashMap<>();
     private final List<SimulatedFile> lockFiles = new ArrayList<>();
+    private final Set<String> directories = new TreeSet<>(); // each ends in a slash
     private Map<String, SimulatedFile> names = new TreeMap<>();
-    private Map<String, SimulatedFile> durableNames = new TreeMap<>();
+    private final Map<String, SimulatedFile> durableNames = new TreeMap<>();
     private long life; // handles of an earlier life are dead
     private boolean powerIsOff;
     private long changes;
@@ -161,6 +167,25 @@ public final class SimulatedDisk implements Disk {
      */
     public void capacity(long bytes) {
         capacity = bytes;
+    }
+
+    /**
+     * A subdirectory, which must be {@linkplain Disk#createDirectory created} before use. It shares this disk's faults,
+     * crashes and capacity, but its entries are synced separately. Links, faults and rot name its files by relative paths
+     * such as {@code db/1.sst}.
+     */
+    public Disk directory(String path) {
+        return new SimulatedDirectory(this, path + "/");
+    }
+
+    private static String directoryOf(String file) {
+        return file.substring(0, file.lastIndexOf('/') + 1);
+    }
+
+    void requireDirectory(String prefix) throws IOException {
+        if (!prefix.isEmpty() && !directories.contains(prefix)) {
+            throw new NoSuchFileException(prefix);
+        }
     }
 
     /** What was written and may still become durable, in bytes. */
@@ -339,6 +364,19 @@ public final class SimulatedDisk implements Disk {
         requirePower();
     }
 
+    /** Durable at once, because the real disk syncs each parent. */
+    void createDirectory(String prefix) throws IOException {
+        requirePower();
+        if (!prefix.isEmpty() && !directories.contains(prefix)) {
+            String path = prefix.substring(0, prefix.length() - 1);
+            createDirectory(directoryOf(path));
+            carryOut(Operation.RENAME, path, () -> {
+                requireCreatable(path);
+                directories.add(prefix);
+            });
+        }
+    }
+
     @Override
     public Optional<Closeable> lock(String file) {
         requirePower();
@@ -364,8 +402,16 @@ public final class SimulatedDisk implements Disk {
     /** The order is repeatable but, as on a real file system, not alphabetical. */
     @Override
     public List<String> list() throws IOException {
-        before(Operation.READ, ".", part -> {});
-        return names.keySet().stream()
+        return list("");
+    }
+
+    List<String> list(String prefix) throws IOException {
+        before(Operation.READ, prefix + ".", part -> {});
+        requireDirectory(prefix);
+        return Stream.concat(
+                        names.keySet().stream(), directories.stream().map(path -> path.substring(0, path.length() - 1)))
+                .filter(file -> directoryOf(file).equals(prefix))
+                .map(file -> file.substring(prefix.length()))
                 .sorted(Comparator.comparingInt(file -> Integer.reverse(file.hashCode())))
                 .toList();
     }
@@ -374,15 +420,43 @@ public final class SimulatedDisk implements Disk {
     public DiskFile create(String file) throws IOException {
         SimulatedFile content = new SimulatedFile();
         carryOut(Operation.RENAME, file, () -> {
-            if (names.containsKey(file)) {
-                throw new FileAlreadyExistsException(file);
-            }
-            if (capacity != Long.MAX_VALUE && usedBytes() >= capacity) {
-                throw noSpace();
-            }
+            requireCreatable(file);
             nameChange(content, Optional.empty(), Optional.of(file));
         });
         return open(file);
+    }
+
+    private void requireCreatable(String file) throws IOException {
+        requireDirectory(directoryOf(file));
+        if (names.containsKey(file) || directories.contains(file + "/")) {
+            throw new FileAlreadyExistsException(file);
+        }
+        if (capacity != Long.MAX_VALUE && usedBytes() >= capacity) {
+            throw noSpace();
+        }
+    }
+
+    @Override
+    public boolean linkFrom(Path source, String file) throws IOException {
+        return link(source.toString().replace(File.separatorChar, '/'), file);
+    }
+
+    @Override
+    public boolean linkTo(String file, Path target) throws IOException {
+        return link(file, target.toString().replace(File.separatorChar, '/'));
+    }
+
+    private boolean link(String source, String target) throws IOException {
+        try {
+            carryOut(Operation.RENAME, target, () -> {
+                SimulatedFile file = require(source);
+                requireCreatable(target);
+                nameChange(file, Optional.empty(), Optional.of(target));
+            });
+            return true;
+        } catch (NoSuchFileException e) {
+            return false; // a path that is not on this disk is on another file system
+        }
     }
 
     @Override
@@ -403,7 +477,12 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        carryOut(Operation.RENAME, from, () -> nameChange(require(from), Optional.of(from), Optional.of(to)));
+        carryOut(Operation.RENAME, from, () -> {
+            requireDirectory(directoryOf(to));
+            if (!require(from).equals(names.get(to))) {
+                nameChange(require(from), Optional.of(from), Optional.of(to));
+            }
+        });
     }
 
     @Override
@@ -413,10 +492,16 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void syncDirectory() throws IOException {
-        carryOut(Operation.SYNC_DIRECTORY, ".", () -> {
-            if (syncs && !pendingNames.isEmpty()) {
-                durableNames = new TreeMap<>(names);
-                pendingNames.clear();
+        syncDirectory("");
+    }
+
+    void syncDirectory(String prefix) throws IOException {
+        Predicate<String> inside = file -> directoryOf(file).equals(prefix);
+        carryOut(Operation.SYNC_DIRECTORY, prefix + ".", () -> {
+            requireDirectory(prefix);
+            if (syncs && pendingNames.removeIf(change -> inside.test(change.name()))) {
+                durableNames.keySet().removeIf(inside);
+                names.keySet().stream().filter(inside).forEach(file -> durableNames.put(file, names.get(file)));
             }
         });
     }

@@ -11,6 +11,7 @@ import io.balsa.raft.runtime.request.Waiters;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
+import io.balsa.raft.runtime.snapshot.StateSnapshots;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,7 @@ public final class LocalSnapshots {
         List<SnapshotContent.Captured> sections;
         try {
             sections = library.capture();
-            view = stateMachine.snapshot();
+            view = StateSnapshots.capture(stateMachine, library.levels());
         } catch (RuntimeException | Error e) {
             failed(future, new IllegalStateException("the state machine could not be captured: " + e, e));
             if (e instanceof Error error) {

@@ -5,6 +5,7 @@ import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotStreams;
+import io.balsa.raft.runtime.snapshot.StateSnapshots;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
@@ -120,7 +121,7 @@ public final class Restorer {
         try (source;
                 SnapshotContent.Opened content = SnapshotContent.open(new SnapshotStreams.Input(source, onProgress))) {
             library.restore(content.sections(), source.info().last());
-            stateMachine.restore(content.state());
+            StateSnapshots.restore(stateMachine, content, source);
         } catch (IOException | RuntimeException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
                 if (cause instanceof StorageException damage) { // possibly wrapped several times

@@ -135,7 +135,11 @@ public final class SnapshotAgent extends AbstractAgent {
             probe.onSnapshotBegun(label.last);
             SnapshotInfo info;
             try (SnapshotSink sink = storage.beginSnapshot(label.last, label.membershipIndex, label.membership)) {
-                write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
+                if (capture.view instanceof StateSnapshots.FileSet set) {
+                    sink.writeFiles(SnapshotContent.files(capture.sections, set.capture()), this::onFileProgress);
+                } else {
+                    write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
+                }
                 info = publisher.publish(sink);
             }
             publisher.taken(info);
@@ -149,6 +153,12 @@ public final class SnapshotAgent extends AbstractAgent {
             return new Result(Optional.empty(), Optional.of(e));
         } finally {
             close(capture.view);
+        }
+    }
+
+    private void onFileProgress() throws IOException {
+        if (isCancelledAtWrite()) {
+            throw new IOException("the node is being closed");
         }
     }
 

@@ -1,7 +1,14 @@
 package io.balsa.raft.runtime.snapshot;
 
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.Levels;
+import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
@@ -9,8 +16,10 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.Inflater;
@@ -31,6 +40,8 @@ import java.util.zip.InflaterInputStream;
  * </pre>
  *
  * <p>Sections hold the library's state. A reader rejects an unknown section: ignoring it would cause divergence.
+ *
+ * <p>A {@linkplain FileManifest file set} holds the above, with an empty state, as its first file.
  */
 public final class SnapshotContent {
 
@@ -38,6 +49,7 @@ public final class SnapshotContent {
     private static final int VERSION = 1;
     private static final int DEFLATED = 1;
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final String LIBRARY_FILE = "balsa-library";
 
     private SnapshotContent() {}
 
@@ -73,6 +85,9 @@ public final class SnapshotContent {
 
     /** The library's part of the replicated state. Called on the apply thread. */
     public interface Library {
+
+        /** The feature levels at the applied index. */
+        Levels levels();
 
         /** Captures the current state; must be fast. */
         List<Captured> capture();
@@ -120,6 +135,21 @@ public final class SnapshotContent {
         state.writeTo(new LentOutput(out));
     }
 
+    /** The files of a file-set snapshot: the library's, then the state machine's. */
+    static List<SnapshotFile> files(List<Captured> sections, FileCapture capture) throws IOException {
+        ByteArrayOutputStream library = new ByteArrayOutputStream();
+        write(library, false, sections, out -> {});
+        byte[] bytes = library.toByteArray();
+        List<SnapshotFile> files = new ArrayList<>();
+        files.add(SnapshotFile.copied(LIBRARY_FILE, () -> new ByteArrayInputStream(bytes)));
+        try {
+            files.addAll(List.copyOf(capture.files()));
+        } catch (RuntimeException e) {
+            throw new IOException("the state machine could not produce its files: " + e, e);
+        }
+        return files;
+    }
+
     /** Shields the underlying stream from the application's flush and close. */
     private static final class LentOutput extends FilterOutputStream {
 
@@ -141,8 +171,10 @@ public final class SnapshotContent {
 
     // --- reading ---
 
-    /** An open snapshot: the library's sections and the state machine's stream. */
-    public record Opened(List<Section> sections, InputStream state, Inflater inflater) implements AutoCloseable {
+    /** An open snapshot: the library's sections and the state machine's stream, which may consist of files. */
+    public record Opened(
+            List<Section> sections, InputStream state, Inflater inflater, Optional<List<FileManifest.Entry>> files)
+            implements AutoCloseable {
 
         @Override
         public void close() {
@@ -157,6 +189,26 @@ public final class SnapshotContent {
      * @throws IOException if it cannot be read or is no snapshot that this version of the library understands
      */
     public static Opened open(InputStream in) throws IOException {
+        PushbackInputStream stream = new PushbackInputStream(in, FileManifest.PREFIX_BYTES);
+        if (!isFileSet(stream)) {
+            return openStream(stream);
+        }
+        List<FileManifest.Entry> files = FileManifest.read(stream).entries();
+        if (files.isEmpty() || !files.get(0).name().equals(LIBRARY_FILE)) {
+            throw new IOException("the file set does not begin with " + LIBRARY_FILE);
+        }
+        InputStream first = new SnapshotFiles(files, stream, SnapshotFiles.Linker.NONE).open(LIBRARY_FILE);
+        Opened library = openStream(first);
+        return new Opened(library.sections, stream, library.inflater, Optional.of(files.subList(1, files.size())));
+    }
+
+    static boolean isFileSet(PushbackInputStream in) throws IOException {
+        byte[] prefix = in.readNBytes(FileManifest.PREFIX_BYTES);
+        in.unread(prefix);
+        return FileManifest.isFileSet(prefix);
+    }
+
+    private static Opened openStream(InputStream in) throws IOException {
         DataInputStream header = new DataInputStream(in);
         int magic = header.readInt();
         int version = header.readUnsignedByte();
@@ -169,7 +221,7 @@ public final class SnapshotContent {
         Inflater inflater = new Inflater();
         try {
             InputStream body = (flags & DEFLATED) != 0 ? new InflaterInputStream(in, inflater, BUFFER_BYTES) : in;
-            return new Opened(readSections(new DataInputStream(body)), body, inflater);
+            return new Opened(readSections(new DataInputStream(body)), body, inflater, Optional.empty());
         } catch (IOException | RuntimeException e) {
             inflater.end();
             throw e;

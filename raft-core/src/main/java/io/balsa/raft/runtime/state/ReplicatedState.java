@@ -116,6 +116,11 @@ public final class ReplicatedState implements SnapshotContent.Library {
     }
 
     @Override
+    public Levels levels() {
+        return group.levels();
+    }
+
+    @Override
     public List<SnapshotContent.Captured> capture() {
         SessionSection captured = sessions.capture();
         List<SnapshotContent.Captured> sections = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,11 +54,32 @@ public interface Disk {
     DiskFile open(String name) throws IOException;
 
     /**
-     * Renames a file atomically; open handles stay valid.
+     * Renames a file atomically; open handles stay valid. Does nothing if both names are links to one file.
      *
      * @throws IOException if the rename fails
      */
     void rename(String from, String to) throws IOException;
+
+    /**
+     * Creates {@code name} as a hard link to a file outside this directory. A disk that links must implement
+     * {@link #fileKey}.
+     *
+     * @return false, the default, if the caller must copy the file, as across file systems
+     * @throws IOException if {@code name} exists
+     */
+    default boolean linkFrom(Path source, String name) throws IOException {
+        return false;
+    }
+
+    /**
+     * Creates {@code target}, outside this directory, as a hard link to a file.
+     *
+     * @return false, the default, if the caller must copy the file, or the file is missing
+     * @throws IOException if {@code target} exists
+     */
+    default boolean linkTo(String name, Path target) throws IOException {
+        return false;
+    }
 
     /**
      * Deletes a file.

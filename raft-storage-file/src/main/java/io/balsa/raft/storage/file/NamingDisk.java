@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,6 +66,16 @@ record NamingDisk(Disk disk) implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         naming(from, () -> disk.rename(from, to));
+    }
+
+    @Override
+    public boolean linkFrom(Path source, String name) throws IOException {
+        return naming(name, () -> disk.linkFrom(source, name));
+    }
+
+    @Override
+    public boolean linkTo(String name, Path target) throws IOException {
+        return naming(name, () -> disk.linkTo(name, target));
     }
 
     @Override

@@ -5,9 +5,11 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.ProviderMismatchException;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -111,6 +113,28 @@ public final class NioDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Override
+    public boolean linkFrom(Path source, String name) throws IOException {
+        // open() needs write permission, and a link shares the permissions of its source.
+        return Files.isWritable(source) && link(source, directory.resolve(name));
+    }
+
+    @Override
+    public boolean linkTo(String name, Path target) throws IOException {
+        return link(directory.resolve(name), target);
+    }
+
+    private static boolean link(Path source, Path target) throws IOException {
+        try {
+            Files.createLink(target, source.toRealPath()); // otherwise a symbolic link itself would be linked
+            return true;
+        } catch (FileAlreadyExistsException e) {
+            throw e;
+        } catch (FileSystemException | UnsupportedOperationException | ProviderMismatchException e) {
+            return false; // the JDK does not expose the error code; a real failure recurs in the copy
+        }
     }
 
     @Override

@@ -1,0 +1,30 @@
+package io.balsa.raft;
+
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.SnapshotFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+
+/**
+ * A point-in-time view of the state as files, returned by {@link FileSnapshots#capture}. The snapshot thread uses it while
+ * commands are being applied, and always calls {@link #close}, which may delete the files.
+ */
+@FunctionalInterface
+public interface FileCapture extends SnapshotWriter {
+
+    /**
+     * Produces the files. Called at most once; may be slow. They need not be synced, but must not change before
+     * {@link #close}.
+     *
+     * @return fewer than 65,536 files whose names differ in more than case; {@code balsa-library} is reserved
+     * @throws IOException on failure; the node logs it and retries later
+     */
+    List<SnapshotFile> files() throws IOException;
+
+    @Override
+    default void writeTo(OutputStream out) throws IOException {
+        FileManifest.writeStream(
+                files(), bytes -> out.write(bytes.array(), bytes.position(), bytes.remaining()), () -> {});
+    }
+}
