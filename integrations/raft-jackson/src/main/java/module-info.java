@@ -1,0 +1,9 @@
+/** JSON codecs for Balsa, based on Jackson. */
+@org.jspecify.annotations.NullMarked
+module io.balsa.raft.jackson {
+    requires static org.jspecify;
+    requires transitive io.balsa.raft;
+    requires transitive tools.jackson.databind;
+
+    exports io.balsa.raft.jackson;
+}
