@@ -3,11 +3,15 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -42,6 +46,7 @@ final class SteppedCluster implements AutoCloseable {
 
     final List<Message> sent = new ArrayList<>();
     Predicate<Message> loses = message -> false;
+    final Map<Long, CommandValidator> validators = new TreeMap<>();
     private final RaftConfig config;
     private final Membership founding;
     private final SortedMap<Long, Server> servers = new TreeMap<>();
@@ -60,6 +65,7 @@ final class SteppedCluster implements AutoCloseable {
         private @Nullable Receiver receiver;
 
         Server(long id) {
+            CommandValidator validator = command -> validators.getOrDefault(id, any -> {}).validate(command);
             NodeParts parts = new NodeParts(
                     "test",
                     NodeId.of(id),
@@ -68,7 +74,7 @@ final class SteppedCluster implements AutoCloseable {
                     stores.computeIfAbsent(id, any -> new MemoryStorage()),
                     this,
                     config,
-                    Runnable::run);
+                    Runnable::run, new EventEmitter(NodeId.of(id)), new NodeParts.Options(true, Map.of(), List.of(validator), false));
             node = new NodeRuntime(parts, new Seams(() -> nowNanos, new SplittableRandom(++lives), agents));
         }
 
@@ -139,6 +145,16 @@ final class SteppedCluster implements AutoCloseable {
             throw new IllegalArgumentException("server " + id + " does not run");
         }
         return server;
+    }
+
+    RaftNode node(long id) {
+        return server(id).node;
+    }
+
+    void assertRefused(CompletableFuture<?> request, ProposalRefusedException.Reason reason) {
+        settle();
+        assertThat(request).failsWithin(Duration.ZERO).withThrowableThat().havingCause()
+                .isInstanceOfSatisfying(ProposalRefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
     /** Brings a message once more, or one that nobody sent. */
