@@ -1,6 +1,6 @@
 /** Balsa, an embeddable Raft consensus library: API, SPI, consensus core and runtime. */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // the testkit is compiled later than this module
+@SuppressWarnings("module") // the targets of qualified exports are compiled after this module
 module io.balsa.raft {
     requires static org.jspecify;
     requires org.slf4j;
@@ -24,6 +24,7 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime.agent to
             io.balsa.raft.testkit;
     exports io.balsa.raft.session to
+            io.balsa.raft.remote,
             io.balsa.raft.testkit;
     exports io.balsa.raft.divergence to
             io.balsa.raft.testkit;

@@ -155,6 +155,15 @@ public interface RaftNode extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " has no feature levels");
     }
 
+    /**
+     * The addresses at which this cluster's nodes serve clients.
+     *
+     * @throws UnsupportedOperationException as for {@link #features}
+     */
+    default ClientAddresses clientAddresses() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no client addresses");
+    }
+
     /** The channel for {@link RaftSession#open} and {@link RaftSession#resume}. Each call appends at most once. */
     SessionChannel sessions();
 
@@ -247,7 +256,8 @@ public interface RaftNode extends AutoCloseable {
     /**
      * Stops the node: rejects new requests, finishes queued writes, fails pending requests, stops its threads and
      * closes transport and storage. Idempotent. Takes at most about {@link RaftConfig#closeTimeout}; a thread still
-     * blocked then is interrupted. Must not be called by the node's own threads.
+     * blocked then is interrupted. Before that, a leader waits for its {@linkplain #onLeadership listeners}.
+     * Must not be called by the node's own threads.
      */
     @Override
     void close();

@@ -33,7 +33,7 @@ class RaftConfigTest {
                                 + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxPendingReads=65536,"
                                 + " maxInboxBytes=67108864, logCacheBytes=16777216, memoryBudget=352321536, idleStrategy=PARK,"
                                 + " snapshots=SnapshotConfig[everyEntries=100000, everyBytes=67108864,"
-                                + " trailingEntries=10000, pieceBytes=1048576, bytesPerSecond=67108864, compress=false],"
+                                + " trailingEntries=10000, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=100],"
                                 + " leaseReads=false, maxClockDrift=0.1, maxSyncDelay=PT5S, silenceThreshold=PT5S,"
                                 + " catchUpTimeout=PT5M, transferOnClose=false, forwardProposals=false,"
                                 + " divergenceInterval=1024]");
@@ -247,7 +247,7 @@ class RaftConfigTest {
                         + " maxInflightBytes=2004, maxPendingBytes=2005, maxPendingReads=2006,"
                         + " maxInboxBytes=9000000, logCacheBytes=2007, memoryBudget=9000001, idleStrategy=SPIN,"
                         + " snapshots=SnapshotConfig[everyEntries=3001, everyBytes=3002, trailingEntries=3003,"
-                        + " pieceBytes=3004, bytesPerSecond=3005, compress=true], leaseReads=false,"
+                        + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=100], leaseReads=false,"
                         + " maxClockDrift=0.2, maxSyncDelay=PT4.001S, silenceThreshold=PT4.002S,"
                         + " catchUpTimeout=PT4.003S, transferOnClose=true, forwardProposals=true,"
                         + " divergenceInterval=4004]");

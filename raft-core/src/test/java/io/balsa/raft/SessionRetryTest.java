@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 final class SessionRetryTest {
 
-    private static final SessionChannel NO_LEADER = request -> CompletableFuture.failedFuture(new NotLeaderException(Optional.empty()));
+    private static final SessionChannel NO_LEADER =
+            request -> CompletableFuture.failedFuture(new NotLeaderException(Optional.empty()));
 
     private final List<Long> delays = new ArrayList<>();
     private final SessionRetry oneSecond = SessionRetry.backoff(Duration.ofSeconds(1), delay -> {
@@ -40,6 +41,8 @@ final class SessionRetryTest {
 
         var opened = RaftSession.open(NO_LEADER, 10, SessionRetry.backoff().routing((channel, failure) -> leader));
 
-        assertThat(opened.thenApply(RaftSession::id)).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(7L);
+        assertThat(opened.thenApply(RaftSession::id))
+                .succeedsWithin(Duration.ofSeconds(10))
+                .isEqualTo(7L);
     }
 }

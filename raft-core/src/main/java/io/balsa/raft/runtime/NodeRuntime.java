@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.BatchConfig;
+import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.FeatureAdmin;
 import io.balsa.raft.FeatureStatus;
@@ -84,6 +85,7 @@ public final class NodeRuntime implements RaftNode {
     private final EventProbe eventProbe;
     private final CommandCheck commandCheck;
     private final LeadershipNotifier leadership;
+    private final ClientDirectory clients;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final Termination terminated = new Termination();
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
@@ -106,6 +108,12 @@ public final class NodeRuntime implements RaftNode {
                 : seams;
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
         this.commandCheck = new CommandCheck(parts);
+        this.clients = new ClientDirectory(
+                parts.self(),
+                parts.transport(),
+                () -> state == State.RUNNING && !hasStopped()
+                        ? status().membership().members().keySet()
+                        : List.of());
         this.leadership = new LeadershipNotifier(parts.self());
         this.seams = counted.withProbe(eventProbe).withProbe(leadership);
     }
@@ -128,7 +136,7 @@ public final class NodeRuntime implements RaftNode {
                         parts, seams, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels);
                 node = opened.node();
                 StoredState stored = opened.stored();
-                parts.transport().start(stored.identity(), node);
+                parts.transport().start(stored.identity(), clients.inFrontOf(node));
                 LOG.info(
                         "node={} cluster={} term={} last={} starting with {}",
                         parts.self().value(),
@@ -378,6 +386,11 @@ public final class NodeRuntime implements RaftNode {
         return new NodeMembership(
                 change -> ask(node -> node.change(change)),
                 members -> checks.checkChange(status().membership(), members, parts::withOverride));
+    }
+
+    @Override
+    public ClientAddresses clientAddresses() {
+        return clients;
     }
 
     @Override

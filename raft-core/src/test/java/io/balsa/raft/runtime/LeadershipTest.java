@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 final class LeadershipTest {
 
-    private final SteppedCluster cluster = new SteppedCluster(3, RaftConfig.builder().forwardProposals(true).build());
+    private final SteppedCluster cluster =
+            new SteppedCluster(3, RaftConfig.builder().forwardProposals(true).build());
     private final long leader = cluster.awaitLeader();
     private final long follower = cluster.follower();
     private final long term = cluster.node(leader).status().term();
@@ -82,11 +83,16 @@ final class LeadershipTest {
     @Test
     void aFailedNodeReportsTheLoss() {
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = RaftNode.builder().cluster("test").id(1).member(1, "local:1")
+                RaftNode node = RaftNode.builder()
+                        .cluster("test")
+                        .id(1)
+                        .member(1, "local:1")
                         .stateMachine(command -> {
                             throw new IllegalStateException("broken");
                         })
-                        .storage(new MemoryStorage()).transport(network.transport()).build()) {
+                        .storage(new MemoryStorage())
+                        .transport(network.transport())
+                        .build()) {
             node.onLeadership(listener, Runnable::run);
             node.onLeadership(gained -> {
                 var unused = node.propose(bytes("x"));
@@ -128,9 +134,12 @@ final class LeadershipTest {
 
     @Test
     void aThrowingListenerHarmsNeitherTheNodeNorOtherListeners() {
-        cluster.node(follower).onLeadership(gained -> {
-            throw new IllegalStateException("broken");
-        }, Runnable::run);
+        cluster.node(follower)
+                .onLeadership(
+                        gained -> {
+                            throw new IllegalStateException("broken");
+                        },
+                        Runnable::run);
         cluster.node(follower).onLeadership(listener, Runnable::run);
 
         transfer(leader, follower);
@@ -173,7 +182,8 @@ final class LeadershipTest {
 
     @Test
     void anUnsetTermIsNotTakenAsUnconditional() {
-        assertThatIllegalArgumentException().isThrownBy(() -> cluster.node(leader).proposeInTerm(0, bytes("x")));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.node(leader).proposeInTerm(0, bytes("x")));
     }
 
     private void transfer(long from, long to) {
@@ -182,4 +192,3 @@ final class LeadershipTest {
         assertThat(cluster.node(to).status().isLeader()).isTrue();
     }
 }
-

@@ -30,6 +30,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -65,7 +66,8 @@ final class SteppedCluster implements AutoCloseable {
         private @Nullable Receiver receiver;
 
         Server(long id) {
-            CommandValidator validator = command -> validators.getOrDefault(id, any -> {}).validate(command);
+            CommandValidator validator =
+                    command -> validators.getOrDefault(id, any -> {}).validate(command);
             NodeParts parts = new NodeParts(
                     "test",
                     NodeId.of(id),
@@ -74,15 +76,14 @@ final class SteppedCluster implements AutoCloseable {
                     stores.computeIfAbsent(id, any -> new MemoryStorage()),
                     this,
                     config,
-                    Runnable::run, new EventEmitter(NodeId.of(id)), new NodeParts.Options(true, Map.of(), List.of(validator), false));
+                    Runnable::run,
+                    new EventEmitter(NodeId.of(id)),
+                    new NodeParts.Options(true, Map.of(), List.of(validator), false));
             node = new NodeRuntime(parts, new Seams(() -> nowNanos, new SplittableRandom(++lives), agents));
         }
 
         RunningNode running() {
-            if (receiver instanceof RunningNode running) {
-                return running;
-            }
-            throw new IllegalStateException("not started");
+            return node.started().orElseThrow();
         }
 
         @Override
@@ -153,8 +154,13 @@ final class SteppedCluster implements AutoCloseable {
 
     void assertRefused(CompletableFuture<?> request, ProposalRefusedException.Reason reason) {
         settle();
-        assertThat(request).failsWithin(Duration.ZERO).withThrowableThat().havingCause()
-                .isInstanceOfSatisfying(ProposalRefusedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+        assertThat(request)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        ProposalRefusedException.class,
+                        e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
     /** Brings a message once more, or one that nobody sent. */
@@ -184,7 +190,7 @@ final class SteppedCluster implements AutoCloseable {
             Message message = MessageCodec.decode(frame.joined());
             Server receiver = servers.get(message.to().value());
             if (receiver != null) {
-                receiver.running().onFrame(message.from(), Sender.GROUP, frame.joined());
+                Objects.requireNonNull(receiver.receiver).onFrame(message.from(), frame.group(), frame.joined());
             }
         }
         throw new AssertionError("they always find something to say");

@@ -252,7 +252,7 @@ public final class SteppedNode implements AutoCloseable {
     }
 
     public RunningNode running() {
-        return (RunningNode) transport.receiver();
+        return node.started().orElseThrow();
     }
 
     public static LogPosition at(long index, long term) {

@@ -28,7 +28,8 @@ final class ValidationTest {
         }
     };
 
-    private final SteppedCluster cluster = new SteppedCluster(3, RaftConfig.builder().forwardProposals(true).build());
+    private final SteppedCluster cluster =
+            new SteppedCluster(3, RaftConfig.builder().forwardProposals(true).build());
     private final long leader = cluster.awaitLeader();
     private final long follower = cluster.follower();
 
@@ -103,7 +104,9 @@ final class ValidationTest {
 
         cluster.assertRefused(cluster.propose(follower, "bad"), Reason.INVALID);
 
-        assertThat(cluster.sent(ForwardedFailure.class)).extracting(ForwardedFailure::reason).containsExactly(ForwardedFailure.Reason.TOO_LARGE);
+        assertThat(cluster.sent(ForwardedFailure.class))
+                .extracting(ForwardedFailure::reason)
+                .containsExactly(ForwardedFailure.Reason.TOO_LARGE);
     }
 
     @Test

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(20)
 final class TypedServiceTest {
 
-    private static final Protocol<Long, Long, String, Long> PROTOCOL = new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
+    private static final Protocol<Long, Long, String, Long> PROTOCOL =
+            new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
 
     private static final class Counter extends TypedStateMachine<Long, Long, String, Long> {
 
@@ -53,13 +54,19 @@ final class TypedServiceTest {
     }
 
     private final LocalNetwork network = new LocalNetwork(1);
-    private final RaftNode node = RaftNode.builder().cluster("test").id(1).member(1, "local:1").stateMachine(new Counter())
+    private final RaftNode node = RaftNode.builder()
+            .cluster("test")
+            .id(1)
+            .member(1, "local:1")
+            .stateMachine(new Counter())
             .validator(command -> {
                 if (command.getLong() == 13) {
                     throw new IllegalArgumentException("unlucky");
                 }
             })
-            .storage(new MemoryStorage()).transport(network.transport()).build();
+            .storage(new MemoryStorage())
+            .transport(network.transport())
+            .build();
     private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(node);
 
     @AfterEach
@@ -82,7 +89,10 @@ final class TypedServiceTest {
         assertThat(failureOf(node.propose(new byte[9]))).hasMessage("invalid command: expected 8 bytes, not 9");
         assertThat(failureOf(client.read("0"))).isInstanceOf(ArithmeticException.class);
         assertThat(failureOf(node.query(ReadPolicy.LOCAL, new byte[] {-1}))).hasMessage("not UTF-8 text");
-        assertThat(PROTOCOL.client(node, RaftSession.open(node.sessions()).get()).propose(6L).get()).isEqualTo(6);
+        assertThat(PROTOCOL.client(node, RaftSession.open(node.sessions()).get())
+                        .propose(6L)
+                        .get())
+                .isEqualTo(6);
         assertThat(client.read("2").get()).isEqualTo(3);
     }
 

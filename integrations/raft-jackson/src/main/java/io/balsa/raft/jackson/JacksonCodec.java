@@ -51,8 +51,11 @@ public final class JacksonCodec<T> implements Codec<T> {
     private static final JsonMapper REQUESTS = builderOn(new JsonFactory())
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
-    private static final JsonMapper QUERY_RESULTS = mapperBuilder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
-    static final JsonMapper RESULTS = QUERY_RESULTS.rebuild()
+    private static final JsonMapper QUERY_RESULTS = mapperBuilder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
+    static final JsonMapper RESULTS = QUERY_RESULTS
+            .rebuild()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .annotationIntrospector(AnnotationIntrospector.pair(new SealedTypes(), new SortedSets()))
             .build();
@@ -77,8 +80,10 @@ public final class JacksonCodec<T> implements Codec<T> {
      * <p>Results may be null, and clients ignore their unknown properties. Maps and sets in a command's result are written
      * in sorted order, because nodes compare those bytes.
      */
-    public static <C, R, Q, A> Protocol<C, R, Q, A> protocol(Class<C> commands, Class<R> results, Class<Q> queries, Class<A> queryResults) {
-        return new Protocol<>(of(REQUESTS, commands), of(RESULTS, results), of(REQUESTS, queries), of(QUERY_RESULTS, queryResults));
+    public static <C, R, Q, A> Protocol<C, R, Q, A> protocol(
+            Class<C> commands, Class<R> results, Class<Q> queries, Class<A> queryResults) {
+        return new Protocol<>(
+                of(REQUESTS, commands), of(RESULTS, results), of(REQUESTS, queries), of(QUERY_RESULTS, queryResults));
     }
 
     /** A codec for trusted values, such as the state. It allows nulls, keeps the order of maps and has no size limits. */
@@ -142,4 +147,3 @@ public final class JacksonCodec<T> implements Codec<T> {
         }
     }
 }
-

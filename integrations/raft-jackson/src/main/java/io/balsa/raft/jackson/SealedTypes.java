@@ -40,8 +40,8 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
             String name = explicit == null || explicit.value().isEmpty() ? permitted.getSimpleName() : explicit.value();
             Class<?> other = seen.put(name, permitted);
             if (other != null && other != permitted) {
-                throw new IllegalArgumentException(other.getName() + " and " + permitted.getName()
-                        + " share the name " + name + "; give one of them a @JsonTypeName");
+                throw new IllegalArgumentException(other.getName() + " and " + permitted.getName() + " share the name "
+                        + name + "; give one of them a @JsonTypeName");
             }
             if (isHierarchy(permitted)) {
                 requireDistinctNames(permitted, seen);

@@ -1,7 +1,6 @@
 package io.balsa.raft.jackson;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -39,7 +38,8 @@ final class SortedSets extends NopAnnotationIntrospector {
         public List<?> convert(Set<?> set) {
             ObjectWriter writer = JacksonCodec.RESULTS.writerFor(elementType);
             SortedMap<String, List<Object>> byJson = new TreeMap<>();
-            set.forEach(element -> byJson.computeIfAbsent(writer.writeValueAsString(element), json -> new ArrayList<>()).add(element));
+            set.forEach(element -> byJson.computeIfAbsent(writer.writeValueAsString(element), json -> new ArrayList<>())
+                    .add(element));
             return byJson.values().stream().flatMap(List::stream).toList();
         }
 
@@ -49,4 +49,3 @@ final class SortedSets extends NopAnnotationIntrospector {
         }
     }
 }
-

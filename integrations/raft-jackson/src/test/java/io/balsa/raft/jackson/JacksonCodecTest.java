@@ -38,7 +38,9 @@ final class JacksonCodecTest {
     @JsonTypeName("Lock")
     record Freeze() implements Admin {}
 
-    enum Mode implements Admin { OPEN }
+    enum Mode implements Admin {
+        OPEN
+    }
 
     record Report(Map<String, Long> totals, Set<Op> ops) {}
 
@@ -53,13 +55,15 @@ final class JacksonCodecTest {
         private final List<ZonedDateTime> times = new ArrayList<>();
     }
 
-    private static final Protocol<Op, Report, String, Long> PROTOCOL = JacksonCodec.protocol(Op.class, Report.class, String.class, Long.class);
+    private static final Protocol<Op, Report, String, Long> PROTOCOL =
+            JacksonCodec.protocol(Op.class, Report.class, String.class, Long.class);
     private static final Codec<Op> COMMANDS = PROTOCOL.commands();
 
     @Test
     void storedFormatIsStable() {
         Op batch = new Batch(List.of(new Deposit("a", 5), new Freeze(), Mode.OPEN), Optional.of("n"));
-        byte[] stored = json("{'@type':'Batch','ops':[{'@type':'Deposit','account':'a','amount':5},{'@type':'Lock'},['Mode','OPEN']],'note':'n'}");
+        byte[] stored = json(
+                "{'@type':'Batch','ops':[{'@type':'Deposit','account':'a','amount':5},{'@type':'Lock'},['Mode','OPEN']],'note':'n'}");
 
         assertThat(COMMANDS.encode(batch)).asString(UTF_8).isEqualTo(new String(stored, UTF_8));
         assertThat(COMMANDS.decode(stored)).isEqualTo(batch);
@@ -74,11 +78,23 @@ final class JacksonCodecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "{", "{}", "{'@type':'java.util.HashMap'}", "{'@type':'Lock'} 1", "{'@type':'Lock','extra':1}",
-        "{'@type':'Deposit','amount':5}", "{'@type':'Deposit','account':'a'}", "{'@type':'Deposit','account':null,'amount':5}",
-        "{'@type':'Deposit','account':'a','amount':1.5}"})
+    @ValueSource(
+            strings = {
+                "",
+                "{",
+                "{}",
+                "{'@type':'java.util.HashMap'}",
+                "{'@type':'Lock'} 1",
+                "{'@type':'Lock','extra':1}",
+                "{'@type':'Deposit','amount':5}",
+                "{'@type':'Deposit','account':'a'}",
+                "{'@type':'Deposit','account':null,'amount':5}",
+                "{'@type':'Deposit','account':'a','amount':1.5}"
+            })
     void invalidCommandsAreRejected(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> COMMANDS.decode(json(text))).withMessageStartingWith("cannot decode Op: ");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> COMMANDS.decode(json(text)))
+                .withMessageStartingWith("cannot decode Op: ");
     }
 
     @Test
@@ -88,14 +104,17 @@ final class JacksonCodecTest {
         byte[] bytes = PROTOCOL.results().encode(one);
 
         assertThat(bytes).isEqualTo(PROTOCOL.results().encode(report("b", "a")));
-        assertThat(bytes).isEqualTo(PROTOCOL.results().encode(new Report(Map.copyOf(one.totals()), Set.copyOf(one.ops()))));
+        assertThat(bytes)
+                .isEqualTo(PROTOCOL.results().encode(new Report(Map.copyOf(one.totals()), Set.copyOf(one.ops()))));
         assertThat(PROTOCOL.results().decode(bytes)).isEqualTo(one);
     }
 
     @Test
     void resultsMayBeNullOrComeFromANewerServer() {
-        assertThat(PROTOCOL.queryResults().decode(PROTOCOL.queryResults().encode(null))).isNull();
-        assertThat(PROTOCOL.results().decode(json("{'totals':{},'ops':[],'extra':1}"))).isEqualTo(report());
+        assertThat(PROTOCOL.queryResults().decode(PROTOCOL.queryResults().encode(null)))
+                .isNull();
+        assertThat(PROTOCOL.results().decode(json("{'totals':{},'ops':[],'extra':1}")))
+                .isEqualTo(report());
     }
 
     @Test
@@ -114,7 +133,9 @@ final class JacksonCodecTest {
 
     @Test
     void subtypesWithOneNameAreRejected() {
-        assertThatIllegalArgumentException().isThrownBy(() -> JacksonCodec.of(Ambiguous.class)).withMessageContaining("share the name Same");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> JacksonCodec.of(Ambiguous.class))
+                .withMessageContaining("share the name Same");
     }
 
     private static Report report(String... accounts) {

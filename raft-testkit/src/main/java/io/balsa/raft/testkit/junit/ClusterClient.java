@@ -30,7 +30,8 @@ final class ClusterClient {
     ClusterClient(Supplier<Optional<RaftNode>> leader, Supplier<Duration> timeout) {
         this.leader = leader;
         channel = request -> atLeader(node -> node.sessions().propose(request));
-        retry = (current, attempts, failure) -> closed ? Optional.empty() : SessionRetry.backoff(timeout.get()).after(current, attempts, failure);
+        retry = (current, attempts, failure) ->
+                closed ? Optional.empty() : SessionRetry.backoff(timeout.get()).after(current, attempts, failure);
     }
 
     CompletableFuture<Applied> propose(byte[] command) {
@@ -50,8 +51,11 @@ final class ClusterClient {
 
     private CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query, int attempt) {
         return atLeader(node -> node.query(policy, query)).exceptionallyCompose(failure -> {
-            Optional<CompletionStage<SessionChannel>> delay = failure instanceof RaftException ? retry.after(channel, attempt, failure) : Optional.empty();
-            return delay.isPresent() ? delay.get().thenCompose(same -> read(policy, query, attempt + 1)) : CompletableFuture.failedFuture(failure);
+            Optional<CompletionStage<SessionChannel>> delay =
+                    failure instanceof RaftException ? retry.after(channel, attempt, failure) : Optional.empty();
+            return delay.isPresent()
+                    ? delay.get().thenCompose(same -> read(policy, query, attempt + 1))
+                    : CompletableFuture.failedFuture(failure);
         });
     }
 

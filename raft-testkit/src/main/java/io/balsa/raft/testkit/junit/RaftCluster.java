@@ -51,7 +51,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * @param <S> the state machine
  */
 @SuppressWarnings("exports") // a transitive requirement would force JUnit on every user of the module
-public final class RaftCluster<S extends StateMachine> implements BeforeEachCallback, AfterEachCallback, ServiceChannel {
+public final class RaftCluster<S extends StateMachine>
+        implements BeforeEachCallback, AfterEachCallback, ServiceChannel {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -63,9 +64,8 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
     private final List<Long> ids;
     private final LongFunction<? extends S> stateMachines;
     private final Map<Long, Server<S>> servers = new ConcurrentSkipListMap<>();
-    private final RaftConfig.Builder config = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(300))
-            .heartbeatInterval(Duration.ofMillis(30));
+    private final RaftConfig.Builder config =
+            RaftConfig.builder().electionTimeout(Duration.ofMillis(300)).heartbeatInterval(Duration.ofMillis(30));
     private Consumer<RaftNode.Builder> customizer = builder -> {};
     private Consumer<RaftNode> beforeStart = node -> {};
     private volatile Duration timeout = Duration.ofSeconds(30);
@@ -134,7 +134,10 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
             return;
         }
         List<RaftNode> nodes = nodes();
-        List<Divergence> divergences = nodes.stream().flatMap(node -> node.divergences().stream()).distinct().toList();
+        List<Divergence> divergences = nodes.stream()
+                .flatMap(node -> node.divergences().stream())
+                .distinct()
+                .toList();
         run = null;
         servers.clear();
         ended.client.close();
@@ -158,9 +161,12 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
      * @throws AssertionError after the timeout
      */
     public long leader() {
-        return await("a leader", () -> latestLeader()
-                .filter(node -> succeeds(node.barrier()) && node.status().isLeader())
-                .map(RaftCluster::idOf));
+        return await(
+                "a leader",
+                () -> latestLeader()
+                        .filter(node ->
+                                succeeds(node.barrier()) && node.status().isLeader())
+                        .map(RaftCluster::idOf));
     }
 
     /** Waits for a leader, and returns the ids of the other running nodes. */
@@ -186,7 +192,9 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
      */
     public <T> T inspect(long id, Function<? super S, T> inspection) {
         Server<S> server = server(id);
-        return await("node " + id + " to catch up", () -> Optional.of(server.node).filter(node -> succeeds(node.barrier())))
+        return await(
+                        "node " + id + " to catch up",
+                        () -> Optional.of(server.node).filter(node -> succeeds(node.barrier())))
                 .read(ReadPolicy.LOCAL, () -> inspection.apply(server.stateMachine))
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
@@ -209,8 +217,13 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
         }
         Transport transport = network().transport();
         S stateMachine = stateMachines.apply(id);
-        RaftNode.Builder builder = RaftNode.builder().cluster("test").id(id).stateMachine(stateMachine)
-                .storage(store(id)).transport(transport).config(config.build());
+        RaftNode.Builder builder = RaftNode.builder()
+                .cluster("test")
+                .id(id)
+                .stateMachine(stateMachine)
+                .storage(store(id))
+                .transport(transport)
+                .config(config.build());
         ids.forEach(member -> builder.member(member, "local:" + member));
         customizer.accept(builder);
         RaftNode node = builder.build();
@@ -252,7 +265,9 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
     }
 
     private Optional<RaftNode> latestLeader() {
-        return nodes().stream().filter(node -> node.status().isLeader()).max(Comparator.comparingLong(node -> node.status().term()));
+        return nodes().stream()
+                .filter(node -> node.status().isLeader())
+                .max(Comparator.comparingLong(node -> node.status().term()));
     }
 
     private <T> T await(String what, Supplier<Optional<T>> attempt) {
@@ -265,14 +280,19 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        throw new AssertionError("gave up waiting for " + what + nodes().stream()
-                .map(node -> "\n  node " + idOf(node) + ": " + node.health()).collect(Collectors.joining()));
+        throw new AssertionError("gave up waiting for " + what
+                + nodes().stream()
+                        .map(node -> "\n  node " + idOf(node) + ": " + node.health())
+                        .collect(Collectors.joining()));
     }
 
     /** Bounded, because a partitioned leader without CheckQuorum may never reply. */
     private boolean succeeds(CompletableFuture<?> request) {
-        long nanos = Math.min(timeout.toNanos(), 4 * config.build().electionTimeout().toNanos());
-        return request.orTimeout(nanos, TimeUnit.NANOSECONDS).handle((value, failure) -> failure == null).join();
+        long nanos =
+                Math.min(timeout.toNanos(), 4 * config.build().electionTimeout().toNanos());
+        return request.orTimeout(nanos, TimeUnit.NANOSECONDS)
+                .handle((value, failure) -> failure == null)
+                .join();
     }
 
     private Server<S> server(long id) {
@@ -297,7 +317,8 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
     private Run running() {
         Run current = run;
         if (current == null) {
-            throw new IllegalStateException("the cluster runs only during a test; annotate its field with @RegisterExtension");
+            throw new IllegalStateException(
+                    "the cluster runs only during a test; annotate its field with @RegisterExtension");
         }
         return current;
     }
@@ -306,4 +327,3 @@ public final class RaftCluster<S extends StateMachine> implements BeforeEachCall
         return node.identity().node().value();
     }
 }
-

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(30)
 final class RaftClusterTest {
 
-    private static final Protocol<Long, Long, String, Long> PROTOCOL = new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
+    private static final Protocol<Long, Long, String, Long> PROTOCOL =
+            new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
 
     private static final class Counter extends TypedStateMachine<Long, Long, String, Long> {
 
@@ -61,7 +62,8 @@ final class RaftClusterTest {
         cluster.restart(leader);
 
         assertThat(client.read("1").get()).isEqualTo(101);
-        assertThat(cluster.<Long>inspect(leader, counter -> counter.total.get())).isEqualTo(101);
+        assertThat(cluster.<Long>inspect(leader, counter -> counter.total.get()))
+                .isEqualTo(101);
     }
 
     @Test
@@ -97,10 +99,13 @@ final class RaftClusterTest {
     void aFailedNodeFailsTheTestAndTheNextTestStartsEmpty() throws Exception {
         client.propose(1L).get();
         var overflow = client.propose(Long.MAX_VALUE);
-        var anyFailure = CompletableFuture.anyOf(cluster.nodes().stream().map(RaftNode::terminated).toArray(CompletableFuture<?>[]::new));
+        var anyFailure = CompletableFuture.anyOf(
+                cluster.nodes().stream().map(RaftNode::terminated).toArray(CompletableFuture<?>[]::new));
         assertThatThrownBy(anyFailure::get).hasRootCauseInstanceOf(ArithmeticException.class);
 
-        assertThatThrownBy(() -> cluster.afterEach(null)).hasMessageContaining("failed during the test").hasRootCauseInstanceOf(ArithmeticException.class);
+        assertThatThrownBy(() -> cluster.afterEach(null))
+                .hasMessageContaining("failed during the test")
+                .hasRootCauseInstanceOf(ArithmeticException.class);
         cluster.beforeEach(null);
 
         assertThatThrownBy(overflow::get).hasCauseInstanceOf(UnresolvedCommandException.class);
