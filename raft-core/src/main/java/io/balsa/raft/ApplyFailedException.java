@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
 /**
- * The state machine threw while it applied committed entries, which stopped the node. The cause is the original exception.
- * The entries stay in the log, so a restart applies them again.
+ * Locates the exception with which a state machine stopped its node. {@link RaftNode#terminated} reports the state machine's
+ * own exception, with this one added as suppressed. The entries stay in the log, so a restart applies them again.
  */
 public final class ApplyFailedException extends IllegalStateException {
 
@@ -16,15 +16,13 @@ public final class ApplyFailedException extends IllegalStateException {
 
     /** A failure of the entry at this index. {@link StateMachine#applyAll} throws it to identify a command. */
     public ApplyFailedException(long index, Throwable cause) {
-        this(index, index, cause);
+        this(index, index);
+        initCause(cause);
     }
 
     /** A failure somewhere in this inclusive range. */
-    public ApplyFailedException(long firstIndex, long lastIndex, Throwable cause) {
-        super(
-                "the state machine failed at index " + firstIndex + (lastIndex == firstIndex ? "" : " to " + lastIndex)
-                        + ": " + cause + "; fix the cause and restart the node, which retries the entry",
-                cause);
+    public ApplyFailedException(long firstIndex, long lastIndex) {
+        super("the state machine failed at index " + firstIndex + (lastIndex == firstIndex ? "" : " to " + lastIndex));
         this.firstIndex = firstIndex;
         this.lastIndex = lastIndex;
     }

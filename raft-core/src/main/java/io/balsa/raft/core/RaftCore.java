@@ -76,6 +76,19 @@ public final class RaftCore implements Input.Handler {
         invariants = new Invariants(this);
     }
 
+    /**
+     * Starts from the applied index of a durable state machine. Call before the first step.
+     *
+     * @param commitTerm a term in which the index was known to be committed. It may have missed the disk, and a leader of an
+     *     earlier term may lack the entry (figure 3.7), so the server adopts it. It cannot have sent a vote in a lost term
+     */
+    public void resume(long appliedIndex, long commitTerm) {
+        log.commitTo(appliedIndex);
+        if (commitTerm > currentTerm()) {
+            remember(new HardState(commitTerm, Optional.empty()));
+        }
+    }
+
     // --- the two faces ---
 
     /**

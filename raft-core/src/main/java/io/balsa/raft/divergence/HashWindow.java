@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * The rolling hashes of the last entries that a server applied, two checkpoint intervals of them: so that, when the reports
- * of a checkpoint do not agree, the server can still tell the hashes of all entries since the checkpoint before. It takes 16
+ * of a checkpoint do not agree, the server can still tell the hashes of all entries since the checkpoint before. It grows to 16
  * bytes for each index of an interval.
  *
  * <p>What a snapshot says of it, big-endian: version {@value #VERSION} (u8), index (u64) and hash (u64) of the last entry,
@@ -26,18 +26,22 @@ public final class HashWindow {
     /** Version of the format. */
     static final int VERSION = 1;
 
+    private static final int INITIAL_CAPACITY = 16;
+
     private final int interval;
-    private final long[] ring; // the hash at an index is at that index modulo the length
+    private long[] ring; // the hash at an index is at that index modulo the length; grows to two intervals
     private final boolean isKnown;
     private long lastIndex;
     private long lastHash;
     private int lastSlot; // that of the last index: to find it would take a division for each entry
+    private int sinceCheckpoint; // the last index modulo the interval
     private int count;
 
     private HashWindow(int interval, long lastIndex, long lastHash, boolean isKnown) {
         checkInterval(interval);
         this.interval = interval;
-        this.ring = new long[2 * interval];
+        this.ring = new long[Math.min(INITIAL_CAPACITY, 2 * interval)];
+        this.sinceCheckpoint = (int) (lastIndex % interval);
         this.lastIndex = lastIndex;
         this.lastHash = lastHash;
         this.lastSlot = slotOf(lastIndex);
@@ -51,6 +55,7 @@ public final class HashWindow {
         this.lastIndex = other.lastIndex;
         this.lastHash = other.lastHash;
         this.lastSlot = other.lastSlot;
+        this.sinceCheckpoint = other.sinceCheckpoint;
         this.count = other.count;
     }
 
@@ -71,12 +76,24 @@ public final class HashWindow {
         return new HashWindow(interval, index, 0, false);
     }
 
+    /** Of a server that resumes after the entry at {@code index}, and knows only that entry's hash. */
+    public static HashWindow resumedAfter(long index, long hash, int interval) {
+        HashWindow window = new HashWindow(interval, index, hash, true);
+        window.ring[window.lastSlot] = hash;
+        window.count = 1;
+        return window;
+    }
+
     /** Rolls on over the entry after the last: see {@link RollingHash#next}. */
     public void add(long index, int kind, ByteBuffer payload, byte[] result) {
         if (index != lastIndex + 1) {
             throw new IllegalArgumentException("entry " + index + " does not follow entry " + lastIndex);
         }
+        if (count == ring.length) {
+            growTo(2 * count);
+        }
         lastIndex = index;
+        sinceCheckpoint = sinceCheckpoint + 1 == interval ? 0 : sinceCheckpoint + 1;
         lastSlot = lastSlot + 1 == ring.length ? 0 : lastSlot + 1;
         if (isKnown) {
             lastHash = RollingHash.next(lastHash, index, kind, payload, result);
@@ -85,13 +102,26 @@ public final class HashWindow {
         }
     }
 
+    private void growTo(int wanted) {
+        int capacity = Math.min(wanted, 2 * interval);
+        if (capacity <= ring.length) {
+            return;
+        }
+        long[] grown = new long[capacity];
+        for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
+            grown[(int) (index % capacity)] = ring[slotOf(index)];
+        }
+        ring = grown;
+        lastSlot = slotOf(lastIndex);
+    }
+
     private int slotOf(long index) {
         return (int) (index % ring.length);
     }
 
     /** Whether the last index is one that is reported. */
     public boolean isAtCheckpoint() {
-        return lastIndex > 0 && (lastSlot == 0 || lastSlot == interval);
+        return lastIndex > 0 && sinceCheckpoint == 0;
     }
 
     /** How far checkpoints are apart. */
@@ -164,6 +194,7 @@ public final class HashWindow {
                 lastIndex >= 0 && count >= 0 && count <= Math.min(lastIndex, HashSpan.MAX_COUNT),
                 "there are " + count + " hashes up to index " + lastIndex);
         HashWindow window = new HashWindow(interval, lastIndex, lastHash, true);
+        window.growTo(count);
         for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
             window.ring[window.slotOf(index)] = in.readLong(); // the newer takes the place of the older
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime;
 
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.Divergence;
+import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftConfig;
@@ -30,6 +31,7 @@ import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.apply.AppliedPosition;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
+import io.balsa.raft.runtime.apply.Database;
 import io.balsa.raft.runtime.apply.LocalSnapshots;
 import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
@@ -68,17 +70,22 @@ import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
 import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import io.balsa.raft.runtime.telemetry.RoleLog;
 import io.balsa.raft.runtime.telemetry.StallLog;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -120,11 +127,26 @@ public final class RunningNode implements Transport.Receiver {
     private final FollowerLoader loader;
     private final Watchdog watchdog;
     private final AgentGroup agents;
+    private final Optional<Database> database;
+    private final Set<Agent> endedAgents = new CopyOnWriteArraySet<>();
+    private volatile boolean agentsStarted;
 
-    /** Opens the storage and wires the agents. {@code identity} has the store id for a new store. */
+    /** Opens the storage and any database, and wires the agents. {@code identity} has the store id for a new store. */
     static Opened open(NodeParts parts, Seams seams, NodeIdentity identity, SupportedLevels levels) {
-        StoredState stored = parts.storage().open(identity, parts.founding());
-        return new Opened(new RunningNode(parts, seams, stored, levels), stored);
+        Optional<Database> database = parts.stateMachine() instanceof DurableStateMachine machine
+                ? Optional.of(new Database(machine, parts, identity))
+                : Optional.empty();
+        try {
+            StoredState stored = database.isPresent()
+                    ? database.get().open(levels)
+                    : parts.storage().open(identity, parts.founding());
+            RunningNode node = new RunningNode(parts, seams, stored, levels, database);
+            node.apply.resume();
+            return new Opened(node, stored);
+        } catch (Throwable e) {
+            database.ifPresent(Database::close);
+            throw e;
+        }
     }
 
     /** A node that does not run yet, and the state that it starts from. */
@@ -135,14 +157,15 @@ public final class RunningNode implements Transport.Receiver {
      *
      * @throws StorageException if what is stored does not fit what the node was built with
      */
-    RunningNode(NodeParts parts, Seams seams, StoredState stored, SupportedLevels levels) {
+    private RunningNode(NodeParts parts, Seams seams, StoredState stored, SupportedLevels levels, Optional<Database> database) {
+        this.database = database;
         this.parts = parts;
         this.seams = seams;
         RaftConfig config = parts.config();
         identity = stored.identity();
         StoredState state = Bootstrap.withConfiguredAddresses(stored, parts);
         RaftCore core = core(state, levels);
-        GroupLog group = new GroupLog(parts.storage(), state);
+        GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
         HistoryGate gate = new HistoryGate(core, group, parts, levels, identity.storeId(), seams.clock());
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
@@ -158,7 +181,7 @@ public final class RunningNode implements Transport.Receiver {
                 parts.stateMachine(),
                 new ResultHashes(config.divergenceInterval(), quarantine, this::onCheckpoint),
                 levels);
-        restorer = new Restorer(parts.storage(), parts.stateMachine(), replicated, publisher, state.snapshot());
+        restorer = restorer(state);
         localSnapshots = localSnapshots();
         apply = applyAgent(state);
         readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
@@ -180,13 +203,21 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     private RaftCore core(StoredState state, SupportedLevels levels) {
-        return new RaftCore(
+        RaftCore core = new RaftCore(
                 parts.self(),
                 CoreTuning.of(parts.config()),
                 state,
                 seams.random(),
                 seams.clock().nanoTime(),
                 GroupState.bootstrapPayload(state, levels));
+        database.flatMap(Database::resumable)
+                .ifPresent(saved -> core.resume(saved.last().index(), saved.progress().commitTerm()));
+        return core;
+    }
+
+    private Restorer restorer(StoredState state) {
+        Optional<SnapshotInfo> first = database.map(Database::snapshotToRestore).orElse(state.snapshot());
+        return new Restorer(parts.storage(), parts.stateMachine(), replicated, publisher, first);
     }
 
     private ConsensusAgent consensusAgent(RaftCore core, Sender sender, Leadership leadership) {
@@ -220,7 +251,9 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     private LocalSnapshots localSnapshots() {
-        SnapshotTrigger trigger = new SnapshotTrigger(parts.config().snapshots(), seams.clock());
+        boolean copies = parts.stateMachine() instanceof DurableStateMachine machine && machine.takesFullSnapshots();
+        SnapshotTrigger trigger = new SnapshotTrigger(parts.config().snapshots(), seams.clock(),
+                () -> copies ? publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L) : 0);
         return new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
     }
 
@@ -233,7 +266,7 @@ public final class RunningNode implements Transport.Receiver {
                 this::loadForApply,
                 completer,
                 pendingBytes,
-                seams.probe());
+                seams.probe(), database.orElse(null), () -> status().term());
     }
 
     private DivergenceWatch divergenceWatch(RaftCore core, Sender sender) {
@@ -242,7 +275,7 @@ public final class RunningNode implements Transport.Receiver {
                 parts.config(),
                 quarantine,
                 sender::sendNodeMessage,
-                new DivergenceLog(identity, publisher),
+                new DivergenceLog(identity, publisher, parts.stateMachine()),
                 apply::wake,
                 successor -> {
                     var unused = transfer(successor);
@@ -306,7 +339,32 @@ public final class RunningNode implements Transport.Receiver {
     /** Lets the agents run; the transport must have been started. */
     void run(AgentScheduler.FailureHandler onFailure, Consumer<Agent> onEnd) {
         peers.announce();
-        agents.run(seams.scheduler(), onFailure, onEnd);
+        agents.run(seams.scheduler(), onFailure, agent -> {
+            try {
+                closeDatabaseAfter(agent);
+            } finally {
+                onEnd.accept(agent);
+            }
+        });
+        agentsStarted = true;
+    }
+
+    /** Closing a native database that a thread still uses can crash the JVM, so the last of its users closes it. */
+    private void closeDatabaseAfter(Agent ended) {
+        endedAgents.add(ended);
+        if (endedAgents.contains(apply) && endedAgents.contains(snapshots)) {
+            database.ifPresent(Database::close);
+        }
+    }
+
+    /** A suffix for failure messages that names the index at which the state machine threw; empty if it did not. */
+    String failureLocation() {
+        return replicated.failure().map(failure -> " (" + failure.getMessage() + ")").orElse("");
+    }
+
+    /** For the simulator: the part of a durable state machine's records that is equal on all replicas at one index. */
+    public static byte[] replicatedBytes(Map<Long, byte[]> records) {
+        return RecordJournal.replicatedBytes(records);
     }
 
     NodeIdentity identity() {
@@ -479,6 +537,9 @@ public final class RunningNode implements Transport.Receiver {
         if (!late.isEmpty()) {
             snapshotService.abandon();
             apply.abandon(); // last, because the others complete futures through it
+        }
+        if (!agentsStarted && late.isEmpty()) {
+            database.ifPresent(Database::close);
         }
         boolean storageIsFree = !late.contains(log)
                 && !late.contains(load)

@@ -17,6 +17,7 @@ final class Session {
     private long acknowledgedUpTo;
     private long keptBytes;
     private long nextLook;
+    private long firstNewSequence = Long.MAX_VALUE; // the lowest one kept since takeChanges
 
     /** A session that was opened, and not used since. */
     Session(long id, long expiryEntries) {
@@ -113,7 +114,27 @@ final class Session {
     void keep(long sequence, KeptResult result) {
         unshare();
         kept.put(sequence, result);
+        firstNewSequence = Math.min(firstNewSequence, sequence);
         keptBytes += result.result().length;
+    }
+
+    /** A copy with only the results of entries after {@code index}, which is 0 or covers the previous call. */
+    Session takeChanges(long index) {
+        Session changes = new Session(id, expiryEntries, lastUsed, acknowledgedUpTo);
+        kept.tailMap(index == 0 ? 0 : firstNewSequence).forEach((sequence, result) -> {
+            if (result.index() > index) {
+                changes.keep(sequence, result);
+            }
+        });
+        firstNewSequence = Long.MAX_VALUE;
+        return changes;
+    }
+
+    /** Applies what {@link #takeChanges} returned. */
+    void merge(Session changes) {
+        use(changes.lastUsed);
+        acknowledge(changes.acknowledgedUpTo);
+        changes.kept.forEach(this::keep);
     }
 
     /** How many results it keeps, those that were dropped included. */

@@ -49,6 +49,10 @@ public final class SessionSection {
         return Math.toIntExact(bytes);
     }
 
+    static long sizeBytes(int sessionCount, int keptCount, long keptBytes) {
+        return HEAD_BYTES + (long) SESSION_BYTES * sessionCount + (long) RESULT_BYTES * keptCount + keptBytes;
+    }
+
     /** Writes it; the same bytes for the same state, on every server. */
     public void writeTo(DataOutput out) throws IOException {
         out.writeByte(VERSION);

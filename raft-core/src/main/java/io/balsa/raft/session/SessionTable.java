@@ -1,9 +1,11 @@
 package io.balsa.raft.session;
 
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -51,6 +53,8 @@ public final class SessionTable {
     private final NavigableMap<Long, Session> sessions = new TreeMap<>();
     private final NavigableMap<Long, Session> byLastUse = new TreeMap<>(); // an entry uses one session at most
     private final NavigableSet<Look> looks = new TreeSet<>(); // one for each session
+    private final List<Long> removed = new ArrayList<>(); // saved sessions that have ended since
+    private long savedIndex; // the last use that was saved; stays 0 without a durable state machine
     private int keptCount;
     private long keptBytes;
     private long expired;
@@ -231,6 +235,9 @@ public final class SessionTable {
     }
 
     private void remove(Session session) {
+        if (session.id() <= savedIndex) {
+            removed.add(session.id());
+        }
         sessions.remove(session.id());
         byLastUse.remove(session.lastUsed());
         looks.remove(new Look(session.nextLook(), session.id()));
@@ -250,6 +257,69 @@ public final class SessionTable {
         List<Session> copies = new ArrayList<>(sessions.size());
         sessions.values().forEach(session -> copies.add(session.copy()));
         return new SessionSection(copies);
+    }
+
+    /** Whether the table changed since {@link #writeChanges} or {@link #readChanges}. */
+    public boolean hasChanges() {
+        return !removed.isEmpty() || lastUse() > savedIndex;
+    }
+
+    /** Makes the next {@link #writeChanges} write the whole table. */
+    public void markAllChanged() {
+        removed.clear();
+        savedIndex = 0;
+    }
+
+    /**
+     * Writes the changes and marks them as saved: the number of ended sessions (u32), their ids (u64 each), then a
+     * {@link SessionSection} of the used sessions with only their new results.
+     */
+    public void writeChanges(DataOutput out) throws IOException {
+        out.writeInt(removed.size());
+        for (long id : removed) {
+            out.writeLong(id);
+        }
+        List<Session> used = new ArrayList<>();
+        byLastUse.tailMap(savedIndex, false).values().forEach(session -> used.add(session.takeChanges(savedIndex)));
+        used.sort(Comparator.comparingLong(Session::id));
+        new SessionSection(used).writeTo(out);
+        markSaved();
+    }
+
+    /** Applies what {@link #writeChanges} wrote. Throws {@link IOException} if it is malformed or does not fit this table. */
+    public void readChanges(DataInput in) throws IOException {
+        for (int left = in.readInt(); left > 0; left--) {
+            Session ended = sessions.get(in.readLong());
+            if (ended == null) {
+                throw new IOException("it ends an unknown session");
+            }
+            remove(ended);
+        }
+        for (Session changes : SessionSection.readFrom(in, limits)) {
+            Session session = sessions.get(changes.id());
+            if (session == null) {
+                add(changes);
+            } else {
+                remove(session);
+                session.merge(changes);
+                add(session);
+            }
+        }
+        markSaved();
+    }
+
+    private void markSaved() {
+        removed.clear();
+        savedIndex = lastUse();
+    }
+
+    private long lastUse() {
+        return byLastUse.isEmpty() ? 0 : byLastUse.lastKey();
+    }
+
+    /** The encoded size of the whole table, in constant time. */
+    public long sizeBytes() {
+        return SessionSection.sizeBytes(sessions.size(), keptCount, keptBytes);
     }
 
     /** How many sessions there are. Those that are overdue count until an entry of a session is applied. */

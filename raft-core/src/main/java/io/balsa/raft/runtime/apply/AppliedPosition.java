@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.state.SavedState;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -8,16 +9,16 @@ import io.balsa.raft.storage.SnapshotInfo;
 
 /**
  * The last applied entry and the membership at that entry, which label a snapshot. A later membership must not be used:
- * it may still be truncated. Owned by the apply thread; any thread may read the index.
+ * it may still be truncated. Owned by the apply thread.
  */
 public final class AppliedPosition {
 
-    private volatile long index;
+    private long index;
     private long term;
     private Membership membership;
     private long membershipIndex;
     private boolean knowsMembership;
-    private long entries; // since the node was started
+    private long entries;
     private long bytes;
 
     /** @param knowsInitial false on a joining node, which does not know the initial membership */
@@ -46,7 +47,7 @@ public final class AppliedPosition {
         return knowsMembership;
     }
 
-    /** How many entries were applied since the node was started. */
+    /** How many entries were applied after the snapshot that the node started with. */
     long entries() {
         return entries;
     }
@@ -68,6 +69,23 @@ public final class AppliedPosition {
         entries += count;
         bytes += run.sizeBytes() * count / run.count();
         index = lastIndex;
+    }
+
+    int meanEntryBytes() {
+        return (int) (bytes / Math.max(1, entries));
+    }
+
+    /** Skips to a database's position. The skipped entries count towards the next snapshot, as replayed ones would. */
+    void resume(SavedState saved) {
+        if (saved.replica().membershipIndex() > 0) {
+            membership = saved.replica().membership();
+            membershipIndex = saved.replica().membershipIndex();
+            knowsMembership = true;
+        }
+        entries = saved.last().index() - index;
+        bytes = entries * saved.progress().meanEntryBytes();
+        term = saved.last().term();
+        index = saved.last().index();
     }
 
     /** The state machine was restored from this snapshot. */

@@ -29,16 +29,28 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies committed entries to the state machine (figure 3.1), restores snapshots, serves reads and completes futures.
  * All state machine code runs here, except snapshot writers.
+ *
+ * <p>A durable state machine gets several runs per transaction. Nothing of a transaction is visible before it commits, and
+ * none stays open between duty cycles.
  */
 public final class ApplyAgent extends AbstractAgent {
 
     private static final int MAX_LOAD_BYTES = 1 << 20;
 
+    // A transaction takes no further queued run once it has reached either bound.
+    private static final int TRANSACTION_ENTRIES = 4096;
+    private static final int TRANSACTION_BYTES = 1 << 20;
+
+    private final State state;
+    private final @Nullable Database database; // null unless the state machine is durable
+    private final LongSupplier currentTerm;
+    private final List<AppliedRun> uncommitted = new ArrayList<>();
     private final ReplicatedState replicated;
     private final AppliedPosition position;
     private final Restorer restorer;
@@ -59,7 +71,11 @@ public final class ApplyAgent extends AbstractAgent {
     private final Deque<PendingBatch> batches = new ConcurrentLinkedDeque<>();
     private final Queue<DueReads> reads = new PriorityBlockingQueue<>();
     private boolean awaitsLoad;
+    private volatile long publishedIndex; // trails the position during a transaction
     private volatile boolean stopped;
+
+    /** Applied entries whose futures are not complete yet. */
+    private record AppliedRun(EntryRun run, long first, List<byte[]> results) {}
 
     /** The replicated state and its snapshot lifecycle. */
     public record State(
@@ -82,7 +98,16 @@ public final class ApplyAgent extends AbstractAgent {
             Completer completer,
             ByteBudget pendingBytes,
             Probe probe) {
+        this(state, committed, loader, completer, pendingBytes, probe, null, () -> 0);
+    }
+
+    /** @param currentTerm the node's term, published no later than the commit index */
+    public ApplyAgent(State state, CommittedEntries committed, Loader loader, Completer completer, ByteBudget pendingBytes,
+            Probe probe, @Nullable Database database, LongSupplier currentTerm) {
         super("apply");
+        this.state = state;
+        this.database = database;
+        this.currentTerm = currentTerm;
         this.replicated = state.replicated;
         this.position = state.position;
         this.restorer = state.restorer;
@@ -104,7 +129,17 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     public long appliedIndex() {
-        return position.index();
+        return publishedIndex;
+    }
+
+    /** Adopts a durable state machine's position if the log has confirmed it. First called before the agents start. */
+    public void resume() {
+        if (database != null && database.phase() == Database.Phase.RESUME) {
+            database.resume(state);
+            publishedIndex = position.index();
+            probe.onResumed(position.last());
+            callbackRequests.end(position.index());
+        }
     }
 
     /** Registers committed proposals. Called before the commit index is published. */
@@ -154,7 +189,7 @@ public final class ApplyAgent extends AbstractAgent {
                 .divergence()
                 .ifPresentOrElse(
                         divergence -> completer.fail(future, new StateDivergedException(divergence)),
-                        () -> snapshots.request(position, restorer.isPending(), this::execute, future)));
+                        () -> snapshots.request(position, !hasState(), this::execute, future)));
     }
 
     /** Runs a completion on this agent's thread. */
@@ -192,18 +227,74 @@ public final class ApplyAgent extends AbstractAgent {
             return work; // abandoned during a callback
         }
         work += restore(commitIndex);
-        if (restorer.isPending()) {
-            return work; // no state to apply to yet
+        if (database != null && !restorer.isPending() && !stopped) {
+            work += prepare(database, commitIndex);
+        }
+        if (!hasState()) {
+            return work;
         }
         Optional<Divergence> divergence = quarantine.divergence();
         if (divergence.isPresent()) {
             return work + rejectPending(divergence.get());
         }
         work += applyLoaded();
-        work += applyQueued(commitIndex);
+        work += database == null ? applyQueued(commitIndex) : applyTransaction(database, commitIndex);
         work += serveReads();
         snapshots.poll(position, commitIndex - position.index(), pendingBytes.isNearlyUsedUp(), this::execute);
         return work;
+    }
+
+    /** Whether there is a state to apply entries to and to read. */
+    private boolean hasState() {
+        return !restorer.isPending() && (database == null || database.phase() == Database.Phase.READY);
+    }
+
+    /** Does the database's work other than applying entries. */
+    private int prepare(Database durable, long commitIndex) {
+        if (durable.phase() == Database.Phase.VERIFY) {
+            return verify(durable, commitIndex);
+        }
+        if (durable.phase() == Database.Phase.REBUILD) {
+            durable.clear();
+            durable.commitRebuilt(state, currentTerm.getAsLong());
+            return 1;
+        }
+        if (mustPrepare(durable)) {
+            durable.commit(state, currentTerm.getAsLong()); // records the quarantine
+            return 1;
+        }
+        return 0;
+    }
+
+    private boolean mustPrepare(Database durable) {
+        return switch (durable.phase()) {
+            case REBUILD -> true;
+            case VERIFY -> !awaitsLoad && committed.loadableIndex() >= durable.unverifiedIndex();
+            case RESUME, READY -> quarantine.isImposed() && !durable.isSavedAsQuarantined();
+        };
+    }
+
+    /** Compares the database's position with the repaired log, once that index is committed and durable. */
+    private int verify(Database durable, long commitIndex) {
+        long index = durable.unverifiedIndex();
+        for (List<EntryRun> runs : loaded.takeAll()) {
+            awaitsLoad = false;
+            if (!runs.isEmpty()) {
+                durable.verify(runs.get(0).term());
+                resume();
+                return 1;
+            }
+        }
+        if (!awaitsLoad && applicableIndex(commitIndex) >= index) {
+            awaitsLoad = true;
+            loader.load(index, index, MAX_LOAD_BYTES);
+        }
+        return 0;
+    }
+
+    /** A database must not overtake the local log: after a crash, the log could not confirm its position. */
+    private long applicableIndex(long commitIndex) {
+        return database == null ? commitIndex : Math.min(commitIndex, committed.loadableIndex());
     }
 
     private void queueReads() {
@@ -233,6 +324,10 @@ public final class ApplyAgent extends AbstractAgent {
     /** Skips to the snapshot. The results of the commands it covers are unknown on this node. */
     private void jump(SnapshotInfo snapshot) {
         position.jump(snapshot);
+        if (database != null) {
+            database.commitRebuilt(state, currentTerm.getAsLong());
+        }
+        publishedIndex = position.index();
         probe.onRestored(snapshot);
         for (PendingBatch batch = batches.peek();
                 batch != null && batch.firstIndex() <= snapshot.index();
@@ -264,6 +359,9 @@ public final class ApplyAgent extends AbstractAgent {
         for (List<EntryRun> runs : loaded.takeAll()) {
             awaitsLoad = false;
             for (EntryRun run : runs) {
+                if (stopped) {
+                    return work; // abandoned during the previous run
+                }
                 apply(run, run.lastIndex());
                 work++;
             }
@@ -271,7 +369,26 @@ public final class ApplyAgent extends AbstractAgent {
         return work;
     }
 
-    /** Applies one run per cycle, so that reads can interleave. */
+    /** Adds queued runs to any loaded ones, commits them together, then completes their futures. */
+    private int applyTransaction(Database durable, long commitIndex) {
+        long lastIndex = applicableIndex(commitIndex);
+        long maxEntries = position.entries() + TRANSACTION_ENTRIES;
+        long maxBytes = position.bytes() + TRANSACTION_BYTES;
+        boolean more = true;
+        while (more && !stopped) {
+            more = applyQueued(lastIndex) > 0 && position.entries() < maxEntries && position.bytes() < maxBytes;
+        }
+        if (uncommitted.isEmpty() || stopped) {
+            return 0;
+        }
+        durable.commit(state, currentTerm.getAsLong());
+        activity.step();
+        complete(uncommitted);
+        uncommitted.clear();
+        return 1;
+    }
+
+    /** Applies one run at a time, so that reads can interleave. */
     private int applyQueued(long commitIndex) {
         long appliedIndex = position.index();
         if (appliedIndex >= commitIndex || awaitsLoad) {
@@ -291,7 +408,7 @@ public final class ApplyAgent extends AbstractAgent {
         return 0;
     }
 
-    /** Applies the rest of a run up to an index, then completes its futures. */
+    /** Applies the rest of a run up to an index. Its futures complete now, or when the transaction commits. */
     private void apply(EntryRun run, long lastIndex) {
         long first = position.index() + 1;
         if (lastIndex < first) {
@@ -301,8 +418,9 @@ public final class ApplyAgent extends AbstractAgent {
         probe.onApplying(run, first, lastIndex);
         List<byte[]> results = new ArrayList<>((int) (lastIndex - first + 1));
         boolean hasResult = ReplicatedState.hasResult(run.kind());
+        List<byte[]> batch = replicated.appliesInBatches(run) ? replicated.applyAll(run, first, lastIndex) : null;
         for (long index = first; index <= lastIndex; index++) {
-            byte[] result = replicated.apply(run, index);
+            byte[] result = batch == null ? replicated.apply(run, index) : batch.get((int) (index - first));
             activity.step();
             if (hasResult) {
                 probe.onApplied(run, index, result);
@@ -314,9 +432,22 @@ public final class ApplyAgent extends AbstractAgent {
         }
         position.advance(run, lastIndex);
         probe.onAllApplied(run, first, lastIndex);
-        if (hasResult) {
-            callbackRequests.begin();
-            completeProposals(run, first, results);
+        AppliedRun applied = new AppliedRun(run, first, results);
+        if (database == null) {
+            complete(List.of(applied));
+        } else {
+            uncommitted.add(applied);
+        }
+    }
+
+    private void complete(List<AppliedRun> runs) {
+        long lastIndex = position.index();
+        publishedIndex = lastIndex;
+        for (AppliedRun applied : runs) {
+            if (!applied.results.isEmpty()) {
+                callbackRequests.begin();
+                completeProposals(applied.run, applied.first, applied.results);
+            }
         }
         callbackRequests.end(lastIndex);
     }
@@ -381,12 +512,13 @@ public final class ApplyAgent extends AbstractAgent {
                 || isPurgeDue()
                 || !loaded.isEmpty()
                 || restorer.hasWork(committed.commitIndex())
-                || (!restorer.isPending() && (quarantine.isImposed() ? isAwaited() : canApply()));
+                || (database != null && !restorer.isPending() && mustPrepare(database))
+                || (hasState() && (quarantine.isImposed() ? isAwaited() : canApply()));
     }
 
     @Override
     public long nanosToDeadline() {
-        boolean polls = !quarantine.isImposed() && !restorer.isPending();
+        boolean polls = !quarantine.isImposed() && hasState();
         return polls ? snapshots.nanosToDeadline(position) : Long.MAX_VALUE;
     }
 
@@ -397,7 +529,7 @@ public final class ApplyAgent extends AbstractAgent {
     private boolean canApply() {
         long appliedIndex = position.index();
         return !awaitsLoad
-                && appliedIndex < committed.commitIndex()
+                && appliedIndex < applicableIndex(committed.commitIndex())
                 && (committed.at(appliedIndex + 1) != null || committed.loadableIndex() > appliedIndex);
     }
 

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.apply;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Decides when a snapshot is due, by entries or bytes. Defers it under load and backs off after a failure. */
 public final class SnapshotTrigger {
@@ -14,6 +15,7 @@ public final class SnapshotTrigger {
     private static final long MIN_BACKLOG = 16;
 
     private final Clock clock;
+    private final LongSupplier copiedBytes;
     private SnapshotConfig config;
     private long entriesBefore; // as many were applied when the last snapshot was captured
     private long bytesBefore;
@@ -21,6 +23,12 @@ public final class SnapshotTrigger {
     private long pauseUntilNanos;
 
     public SnapshotTrigger(SnapshotConfig config, Clock clock) {
+        this(config, clock, () -> 0);
+    }
+
+    /** @param copiedBytes the newest snapshot's size if the database takes full copies, otherwise 0 */
+    public SnapshotTrigger(SnapshotConfig config, Clock clock, LongSupplier copiedBytes) {
+        this.copiedBytes = copiedBytes;
         this.config = config;
         this.clock = clock;
     }
@@ -52,8 +60,10 @@ public final class SnapshotTrigger {
     }
 
     private boolean isReached(AppliedPosition position, int times) {
-        return isOver(position.entries() - entriesBefore, config.everyEntries(), times)
-                || isOver(position.bytes() - bytesBefore, config.everyBytes(), times);
+        long grownBytes = position.bytes() - bytesBefore;
+        boolean over = isOver(position.entries() - entriesBefore, config.everyEntries(), times)
+                || isOver(grownBytes, config.everyBytes(), times);
+        return over && grownBytes >= copiedBytes.getAsLong() * config.minLogPercent() / 100;
     }
 
     private static boolean isOver(long count, long threshold, int times) {

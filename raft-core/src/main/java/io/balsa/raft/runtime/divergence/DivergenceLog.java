@@ -1,6 +1,8 @@
 package io.balsa.raft.runtime.divergence;
 
 import io.balsa.raft.Divergence;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.divergence.Verdict;
@@ -16,8 +18,10 @@ public final class DivergenceLog {
 
     private final NodeIdentity identity;
     private final SnapshotPublisher snapshots;
+    private final boolean durable;
 
-    public DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots) {
+    public DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, StateMachine stateMachine) {
+        this.durable = stateMachine instanceof DurableStateMachine;
         this.identity = identity;
         this.snapshots = snapshots;
     }
@@ -42,11 +46,18 @@ public final class DivergenceLog {
                 identity.cluster(),
                 divergence,
                 snapshot,
-                snapshot < divergence.firstIndex()
+                remedy(snapshot, divergence));
+    }
+
+    private String remedy(long snapshot, Divergence divergence) {
+        if (durable) {
+            return "and its database keeps the divergence: restart the node once with rebuildState()";
+        }
+        return snapshot < divergence.firstIndex()
                         ? "before the divergence: a restart repairs the state unless the bug recurs;"
                                 + " if it does, stop the node, wipe its directory and restart it"
                         : "after the divergence, so a restart does not repair it: stop the node, wipe its directory"
-                                + " and restart it");
+                                + " and restart it";
     }
 
     /** On the leader. */

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Records that this node's state machine has diverged. It is then not updated, read or snapshotted until a leader's
- * snapshot or a restart replaces it. The node still votes and replicates. Thread-safe.
+ * snapshot, a restart or, if it is durable, a rebuild replaces it. The node still votes and replicates. Thread-safe.
  */
 public final class Quarantine {
 

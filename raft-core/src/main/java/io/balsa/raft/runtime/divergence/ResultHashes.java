@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.divergence;
 
+import io.balsa.raft.Divergence;
+import io.balsa.raft.divergence.HashSpan;
 import io.balsa.raft.divergence.HashWindow;
 import io.balsa.raft.divergence.RollingHash;
 import io.balsa.raft.storage.EntryRun;
@@ -24,6 +26,11 @@ public final class ResultHashes {
     private @Nullable HashWindow window; // null if switched off
     private @Nullable EntryRun run; // the last one that was hashed,
     private ByteBuffer payloads = ByteBuffer.allocate(0); // and the one view of it that shows each payload in turn
+    private long lastCheckpoint;
+    private long lastCheckpointHash;
+
+    /** The hashes that a durable state machine stores. {@code checkpoint} is 0 if none is known. */
+    public record Saved(long lastHash, long checkpoint, long checkpointHash) {}
 
     /** @param interval entries between checkpoints; 0 disables hashing */
     public ResultHashes(int interval, Quarantine quarantine, Consumer<Checkpoint> checkpoints) {
@@ -62,7 +69,38 @@ public final class ResultHashes {
     private void report(HashWindow hashes, long checkpoint) {
         OptionalLong hash = hashes.hashAt(checkpoint);
         if (hash.isPresent()) {
-            checkpoints.accept(new Checkpoint(quarantine.life(), checkpoint, hash.getAsLong(), hashes.span()));
+            report(checkpoint, hash.getAsLong(), hashes.span());
+        }
+    }
+
+    private void report(long checkpoint, long hash, HashSpan span) {
+        lastCheckpoint = checkpoint;
+        lastCheckpointHash = hash;
+        checkpoints.accept(new Checkpoint(quarantine.life(), checkpoint, hash, span));
+    }
+
+    /** Empty if the hash is unknown. */
+    public Optional<Saved> save() {
+        OptionalLong hash = window == null ? OptionalLong.empty() : window.lastHash();
+        return hash.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Saved(hash.getAsLong(), lastCheckpoint, lastCheckpointHash));
+    }
+
+    /** Continues from a database. Restores its quarantine and reports its checkpoint, so that a restart hides no divergence. */
+    public void resume(Optional<Saved> saved, long lastIndex, Optional<Divergence> divergence) {
+        if (interval == 0) {
+            return;
+        }
+        divergence.ifPresent(found -> quarantine.impose(quarantine.life(), found));
+        if (saved.isEmpty()) {
+            window = HashWindow.unknownAfter(lastIndex, interval);
+            return;
+        }
+        Saved hashes = saved.get();
+        window = HashWindow.resumedAfter(lastIndex, hashes.lastHash, interval);
+        if (hashes.checkpoint > 0 && hashes.checkpoint % interval == 0) { // the interval may have changed
+            report(hashes.checkpoint, hashes.checkpointHash, HashSpan.of(hashes.checkpoint, hashes.checkpointHash));
         }
     }
 
@@ -98,6 +136,7 @@ public final class ResultHashes {
             throw new IOException("a snapshot up to " + lastIndex + " has hashes up to " + restored.lastIndex());
         }
         window = restored;
+        lastCheckpoint = 0;
         quarantine.lift();
         report(restored, lastIndex - lastIndex % interval);
     }

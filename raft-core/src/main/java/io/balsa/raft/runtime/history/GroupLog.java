@@ -6,6 +6,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotStreams;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.SavedState;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -39,13 +40,17 @@ public final class GroupLog {
     private long committedIndex;
     private long holdingTerm; // its leader appends no command before the first entry is committed
 
-    /** Recovers the state from the newest snapshot and the entries after it. */
-    public GroupLog(Storage storage, StoredState stored) {
+    /** Recovers the state from a resuming database, or else the newest snapshot, and the entries after it. */
+    public GroupLog(Storage storage, StoredState stored, Optional<SavedState> resumed) {
         this.storage = storage;
         soleInitialVoter =
                 stored.founding().voters().equals(Set.of(stored.identity().node()));
         LogPosition last = LogPosition.ZERO;
-        if (stored.snapshot().isPresent()) {
+        if (resumed.isPresent()) {
+            last = resumed.get().last();
+            committed = resumed.get().replica().group();
+            committedIndex = last.index();
+        } else if (stored.snapshot().isPresent()) {
             last = stored.snapshot().get().last();
             committed = read(stored.snapshot().get());
             committedIndex = last.index();

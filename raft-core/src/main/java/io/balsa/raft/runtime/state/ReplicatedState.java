@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.Command;
 import io.balsa.raft.Levels;
 import io.balsa.raft.StateMachine;
@@ -16,8 +17,10 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state: the application's state machine, client sessions (section 6.3), result hashes and the
@@ -33,9 +36,11 @@ public final class ReplicatedState implements SnapshotContent.Library {
     private final StateMachine stateMachine;
     private final ResultHashes hashes;
     private final SupportedLevels supported;
+    private final boolean batches;
     private SessionTable sessions = new SessionTable();
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
+    private volatile Optional<ApplyFailedException> failure = Optional.empty();
 
     /** The library's sections of a snapshot, decoded. */
     public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group) {}
@@ -48,6 +53,16 @@ public final class ReplicatedState implements SnapshotContent.Library {
         this.supported = supported;
         this.stateMachine = stateMachine;
         this.hashes = hashes;
+        this.batches = overridesApplyAll(stateMachine);
+    }
+
+    /** Other state machines get one command at a time, so that each counts as progress and a stop takes effect at once. */
+    private static boolean overridesApplyAll(StateMachine stateMachine) {
+        try {
+            return stateMachine.getClass().getMethod("applyAll", List.class).getDeclaringClass() != StateMachine.class;
+        } catch (NoSuchMethodException | LinkageError e) {
+            return true; // reflection is unavailable, and the default implementation gives the same results
+        }
     }
 
     /** Whether entries of this kind produce a result. */
@@ -60,7 +75,7 @@ public final class ReplicatedState implements SnapshotContent.Library {
         Optional<GroupState> next = groupAfter(run, index);
         lastTerm = run.term();
         if (next.isPresent()) {
-            changeGroup(next.get());
+            changeGroup(next.get(), index);
         }
         byte[] result = hasResult(run.kind()) && next.isEmpty() ? execute(run, index) : NO_RESULT;
         hashes.add(run, index, result);
@@ -78,14 +93,19 @@ public final class ReplicatedState implements SnapshotContent.Library {
         }
     }
 
-    private void changeGroup(GroupState next) {
+    private void changeGroup(GroupState next, long index) {
         if (!supported.highest().isAtLeast(next.levels())) {
             throw new IllegalStateException(unsupported(next.levels(), supported));
         }
         int from = group.levels().application();
         group = next;
         if (next.levels().application() != from) {
-            stateMachine.levelChanged(from, next.levels().application());
+            try {
+                stateMachine.levelChanged(from, next.levels().application());
+            } catch (Throwable e) {
+                locate(e, index, index);
+                throw e;
+            }
         }
     }
 
@@ -104,15 +124,93 @@ public final class ReplicatedState implements SnapshotContent.Library {
     }
 
     private byte[] apply(Command command) {
+        requireMinimumLevel();
+        try {
+            return requireResult(stateMachine.apply(command), command.index());
+        } catch (Throwable e) {
+            locate(e, command.index(), command.index());
+            throw e;
+        }
+    }
+
+    /** Whether this run goes to {@link #applyAll}. */
+    public boolean appliesInBatches(EntryRun run) {
+        return batches && run.kind() == EntryKind.COMMAND;
+    }
+
+    /** Applies plain commands with one call of the state machine, and returns their results. */
+    public List<byte[]> applyAll(EntryRun run, long first, long last) {
+        requireMinimumLevel();
+        List<Command> commands = new ArrayList<>((int) (last - first + 1));
+        for (long index = first; index <= last; index++) {
+            commands.add(new Command(run, index));
+        }
+        List<byte[]> results;
+        try {
+            List<byte[]> returned = stateMachine.applyAll(Collections.unmodifiableList(commands));
+            if (returned == null || returned.size() != commands.size()) {
+                throw new IllegalStateException("applyAll returned "
+                        + (returned == null ? "null" : returned.size() + " results") + " for " + commands.size() + " commands");
+            }
+            results = new ArrayList<>(returned); // the state machine may reuse its list
+        } catch (Throwable e) {
+            locate(e, first, last);
+            throw e;
+        }
+        lastTerm = run.term();
+        for (long index = first; index <= last; index++) {
+            hashes.add(run, index, requireResult(results.get((int) (index - first)), index));
+        }
+        return results;
+    }
+
+    private void requireMinimumLevel() {
         if (group.levels().application() < supported.minApplication()) {
             throw new IllegalStateException(unsupported(group.levels(), supported));
         }
-        byte[] result = stateMachine.apply(command);
+    }
+
+    private static byte[] requireResult(byte @Nullable [] result, long index) {
         if (result == null) {
-            throw new IllegalStateException(
-                    "the state machine returned null for the command at index " + command.index());
+            throw new IllegalStateException("the state machine returned null for the command at index " + index);
         }
         return result;
+    }
+
+    /** Does not wrap the exception, because applications expect their own from {@code terminated()}. */
+    private void locate(Throwable thrown, long first, long last) {
+        if (thrown instanceof ApplyFailedException located) {
+            failure = Optional.of(located);
+        } else {
+            ApplyFailedException location = new ApplyFailedException(first, last);
+            thrown.addSuppressed(location);
+            failure = Optional.of(location);
+        }
+    }
+
+    /** Where the state machine threw, if it did. Called by any thread. */
+    public Optional<ApplyFailedException> failure() {
+        return failure;
+    }
+
+    public GroupState group() {
+        return group;
+    }
+
+    public SessionTable sessions() {
+        return sessions;
+    }
+
+    public Optional<ResultHashes.Saved> savedHashes() {
+        return hashes.save();
+    }
+
+    /** Adopts the state that a durable state machine stored with its data. */
+    public void resume(SavedState saved) {
+        sessions = saved.sessions();
+        group = saved.replica().group();
+        lastTerm = saved.last().term();
+        hashes.resume(saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
     }
 
     @Override

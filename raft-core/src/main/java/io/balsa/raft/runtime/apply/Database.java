@@ -1,0 +1,258 @@
+package io.balsa.raft.runtime.apply;
+
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.state.RecordJournal;
+import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.SavedState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link DurableStateMachine} from open to close: decides at startup whether its data is usable, and commits the library's
+ * records. The starting thread uses it first, then the apply thread. Any thread may close it.
+ */
+public final class Database {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+
+    /** What must happen before entries can be applied. */
+    enum Phase {
+        /** The data is unusable: restore the snapshot, or clear the data if there is none. */
+        REBUILD,
+        /** The log is under repair and cannot confirm the saved position yet. */
+        VERIFY,
+        /** The saved state is confirmed and can be adopted. */
+        RESUME,
+        READY
+    }
+
+    private final DurableStateMachine machine;
+    private final NodeParts parts;
+    private final RecordJournal journal = new RecordJournal();
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private Phase phase = Phase.REBUILD;
+    private Optional<SavedState> saved = Optional.empty(); // until it is adopted or discarded
+    private Optional<SnapshotInfo> snapshot = Optional.empty();
+    private NodeIdentity owner;
+    private boolean savedAsQuarantined;
+
+    /** @param identity has the store id for a new store */
+    public Database(DurableStateMachine machine, NodeParts parts, NodeIdentity identity) {
+        this.machine = machine;
+        this.parts = parts;
+        this.owner = identity;
+    }
+
+    /**
+     * Opens the database, then the storage, and checks one against the other. The caller closes both if this throws.
+     *
+     * @throws StorageException if the database is refused; it is unchanged
+     */
+    public StoredState open(SupportedLevels levels) {
+        saved = readRecords();
+        savedAsQuarantined = saved.flatMap(state -> state.replica().divergence()).isPresent();
+        boolean rebuilds = parts.options().rebuildState();
+        if (rebuilds && savedAsQuarantined) {
+            // A wrong row can enter a snapshot long before it affects a result, so no local snapshot is trusted.
+            parts.storage().discardOnOpen(saved.orElseThrow().replica().owner().storeId());
+        } else if (!rebuilds && saved.isPresent()) {
+            parts.storage().deferSnapshotVerification(saved.get().last().index());
+        }
+        StoredState stored = parts.storage().open(owner, parts.founding());
+        owner = stored.identity();
+        snapshot = stored.snapshot();
+        phase = rebuilds || saved.isEmpty() ? Phase.REBUILD : check(saved.get(), stored, levels);
+        logStart();
+        saved = saved.filter(state -> phase != Phase.REBUILD);
+        return stored;
+    }
+
+    private Optional<SavedState> readRecords() {
+        Map<Long, byte[]> records = new TreeMap<>();
+        machine.open(records::put);
+        try {
+            return records.isEmpty() ? Optional.empty() : Optional.of(journal.read(records));
+        } catch (IOException e) {
+            if (parts.options().rebuildState()) {
+                return Optional.empty();
+            }
+            throw new StorageException(withRemedy("the database's records are unreadable: " + e.getMessage()), e);
+        }
+    }
+
+    private Phase check(SavedState state, StoredState stored, SupportedLevels levels) {
+        if (!state.replica().owner().equals(owner)) {
+            throw new StorageException(withRemedy("the database belongs to another store: "
+                    + describe(state.replica().owner()) + ", not " + describe(owner)));
+        }
+        LogPosition last = state.last();
+        long snapshotIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
+        if (last.index() == 0 || last.index() < snapshotIndex) {
+            return Phase.REBUILD;
+        }
+        if (!levels.includes(state.replica().group().levels())) {
+            throw new StorageException(ReplicatedState.unsupported(state.replica().group().levels(), levels));
+        }
+        LogPosition logged = last.index() > stored.last().index() ? stored.last() : positionAt(last.index(), stored);
+        if (logged.equals(last)) {
+            return Phase.RESUME;
+        }
+        boolean underRepair = !stored.last().isAtLeastAsUpToDateAs(stored.promised());
+        if (underRepair && last.index() > snapshotIndex) {
+            return Phase.VERIFY;
+        }
+        throw mismatch(last, logged);
+    }
+
+    private static LogPosition positionAt(long index, StoredState stored) {
+        long term = stored.base().term();
+        for (LogPosition start : stored.termStarts()) {
+            if (start.index() <= index) {
+                term = start.term();
+            }
+        }
+        return new LogPosition(index, term);
+    }
+
+    private static String describe(NodeIdentity identity) {
+        return Long.toHexString(identity.storeId()) + " of node " + identity.node().value() + " in cluster '"
+                + identity.cluster() + "'";
+    }
+
+    private static StorageException mismatch(LogPosition applied, LogPosition logged) {
+        return new StorageException(withRemedy(
+                logged.index() < applied.index()
+                        ? "the database is ahead of the log: it applied " + applied + ", but the log ends at " + logged
+                        : "the database contradicts the log: it applied " + applied + ", but the log has " + logged));
+    }
+
+    private static String withRemedy(String problem) {
+        return problem + ". The database was not changed. Start the node with the database and storage that belong together,"
+                + " or once with rebuildState(), which discards the database";
+    }
+
+    private void logStart() {
+        String prefix = "node=" + owner.node().value() + " cluster=" + owner.cluster();
+        LogPosition last = saved.map(SavedState::last).orElse(LogPosition.ZERO);
+        if (phase == Phase.REBUILD) {
+            LOG.info(
+                    "{} rebuilding the database, which was at {}, from the {}",
+                    prefix,
+                    last,
+                    snapshot.map(SnapshotInfo::toString).orElse("log"));
+        } else if (phase == Phase.VERIFY) {
+            LOG.warn("{} apply and reads wait until the log is repaired up to the database's {}", prefix, last);
+        } else {
+            LOG.info("{} the database resumes after {}", prefix, last);
+        }
+        if (savedAsQuarantined && phase != Phase.REBUILD) {
+            LOG.error("{} the database has diverged; restart the node once with rebuildState()", prefix);
+        } else if (savedAsQuarantined && snapshot.isPresent()) {
+            LOG.warn(
+                    "{} the local snapshot may contain the divergence; if it recurs, wipe the storage and the database",
+                    prefix);
+        }
+    }
+
+    /** The saved state, if the log confirmed it and it is not adopted yet. */
+    public Optional<SavedState> resumable() {
+        return saved.filter(state -> phase == Phase.RESUME);
+    }
+
+    /** The snapshot to restore at startup, if any. */
+    public Optional<SnapshotInfo> snapshotToRestore() {
+        return snapshot.filter(stored -> phase == Phase.REBUILD);
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    /** The index whose committed term {@link #verify} needs. */
+    long unverifiedIndex() {
+        return saved.orElseThrow().last().index();
+    }
+
+    void verify(long committedTerm) {
+        LogPosition last = saved.orElseThrow().last();
+        if (committedTerm != last.term()) {
+            throw mismatch(last, new LogPosition(last.index(), committedTerm));
+        }
+        phase = Phase.RESUME;
+    }
+
+    void resume(ApplyAgent.State into) {
+        SavedState state = resumable().orElseThrow();
+        snapshot.ifPresent(into.position()::jump);
+        into.position().resume(state);
+        into.replicated().resume(state);
+        becomeReady();
+    }
+
+    void clear() {
+        machine.clear();
+    }
+
+    /** Commits fresh records after the data was restored or cleared. */
+    void commitRebuilt(ApplyAgent.State state, long term) {
+        machine.commit(journal.replace(capture(state, term)));
+        becomeReady();
+    }
+
+    private void becomeReady() {
+        saved = Optional.empty();
+        phase = Phase.READY;
+    }
+
+    void commit(ApplyAgent.State state, long term) {
+        machine.commit(journal.update(capture(state, term)));
+    }
+
+    boolean isSavedAsQuarantined() {
+        return savedAsQuarantined;
+    }
+
+    private SavedState capture(ApplyAgent.State state, long term) {
+        AppliedPosition position = state.position();
+        ReplicatedState replicated = state.replicated();
+        SavedState.Replica replica = new SavedState.Replica(
+                owner,
+                position.membershipIndex(),
+                position.membership(),
+                replicated.group(),
+                state.quarantine().divergence());
+        savedAsQuarantined = replica.divergence().isPresent();
+        SavedState.Progress progress =
+                new SavedState.Progress(position.last(), term, position.meanEntryBytes(), replicated.savedHashes());
+        return new SavedState(progress, replica, replicated.sessions());
+    }
+
+    /** Closes the state machine once. A failure is only logged: committed data is safe, and the node must finish stopping. */
+    public void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        boolean interrupted = Thread.interrupted(); // an interrupt could abort the database's final writes
+        try {
+            machine.close();
+        } catch (Exception e) {
+            LOG.warn("node={} could not close its database", parts.self().value(), e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
