@@ -173,10 +173,11 @@ public final class NodeRuntime implements RaftNode {
             if (Objects.requireNonNull(failure.get()).agent.equals(agent)) {
                 eventProbe.onStopped();
                 LOG.error(
-                        "node={} cluster={} has stopped because its {} agent failed",
+                        "node={} cluster={} has stopped because its {} agent failed{}",
                         parts.self().value(),
                         parts.cluster(),
                         agent.name(),
+                        failureLocation(),
                         cause);
                 events.failed(agent.name(), cause);
             }
@@ -458,7 +459,11 @@ public final class NodeRuntime implements RaftNode {
         Failure first = failure.get();
         return first == null
                 ? new NodeStoppedException(state == State.NEW ? "the node was not started" : "the node is closed")
-                : new NodeStoppedException("the node has stopped after a failure", first.cause);
+                : new NodeStoppedException("the node has stopped after a failure" + failureLocation(), first.cause);
+    }
+
+    private String failureLocation() {
+        return started().map(RunningNode::failureLocation).orElse("");
     }
 
     private ProposalRefusedException overloaded(String message) {

@@ -157,7 +157,8 @@ public final class RunningNode implements Transport.Receiver {
      *
      * @throws StorageException if what is stored does not fit what the node was built with
      */
-    private RunningNode(NodeParts parts, Seams seams, StoredState stored, SupportedLevels levels, Optional<Database> database) {
+    private RunningNode(
+            NodeParts parts, Seams seams, StoredState stored, SupportedLevels levels, Optional<Database> database) {
         this.database = database;
         this.parts = parts;
         this.seams = seams;
@@ -211,7 +212,8 @@ public final class RunningNode implements Transport.Receiver {
                 seams.clock().nanoTime(),
                 GroupState.bootstrapPayload(state, levels));
         database.flatMap(Database::resumable)
-                .ifPresent(saved -> core.resume(saved.last().index(), saved.progress().commitTerm()));
+                .ifPresent(saved ->
+                        core.resume(saved.last().index(), saved.progress().commitTerm()));
         return core;
     }
 
@@ -252,7 +254,9 @@ public final class RunningNode implements Transport.Receiver {
 
     private LocalSnapshots localSnapshots() {
         boolean copies = parts.stateMachine() instanceof DurableStateMachine machine && machine.takesFullSnapshots();
-        SnapshotTrigger trigger = new SnapshotTrigger(parts.config().snapshots(), seams.clock(),
+        SnapshotTrigger trigger = new SnapshotTrigger(
+                parts.config().snapshots(),
+                seams.clock(),
                 () -> copies ? publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L) : 0);
         return new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
     }
@@ -266,7 +270,9 @@ public final class RunningNode implements Transport.Receiver {
                 this::loadForApply,
                 completer,
                 pendingBytes,
-                seams.probe(), database.orElse(null), () -> status().term());
+                seams.probe(),
+                database.orElse(null),
+                () -> status().term());
     }
 
     private DivergenceWatch divergenceWatch(RaftCore core, Sender sender) {
@@ -359,7 +365,10 @@ public final class RunningNode implements Transport.Receiver {
 
     /** A suffix for failure messages that names the index at which the state machine threw; empty if it did not. */
     String failureLocation() {
-        return replicated.failure().map(failure -> " (" + failure.getMessage() + ")").orElse("");
+        return replicated
+                .failure()
+                .map(failure -> " (" + failure.getMessage() + ")")
+                .orElse("");
     }
 
     /** For the simulator: the part of a durable state machine's records that is equal on all replicas at one index. */

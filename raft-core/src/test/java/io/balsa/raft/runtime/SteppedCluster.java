@@ -36,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class SteppedCluster implements AutoCloseable {
     final Map<Long, CommandValidator> validators = new TreeMap<>();
     private final RaftConfig config;
     private final Membership founding;
+    private final UnaryOperator<NodeParts> customize;
     private final SortedMap<Long, Server> servers = new TreeMap<>();
     private final SortedMap<Long, MemoryStorage> stores = new TreeMap<>();
     private final Deque<Frame> network = new ArrayDeque<>();
@@ -79,7 +81,8 @@ final class SteppedCluster implements AutoCloseable {
                     Runnable::run,
                     new EventEmitter(NodeId.of(id)),
                     new NodeParts.Options(true, Map.of(), List.of(validator), false));
-            node = new NodeRuntime(parts, new Seams(() -> nowNanos, new SplittableRandom(++lives), agents));
+            node = new NodeRuntime(
+                    customize.apply(parts), new Seams(() -> nowNanos, new SplittableRandom(++lives), agents));
         }
 
         RunningNode running() {
@@ -118,6 +121,11 @@ final class SteppedCluster implements AutoCloseable {
     }
 
     SteppedCluster(Membership founding, RaftConfig config) {
+        this(founding, config, parts -> parts);
+    }
+
+    SteppedCluster(Membership founding, RaftConfig config, UnaryOperator<NodeParts> customize) {
+        this.customize = customize;
         this.config = config;
         this.founding = founding;
         founding.members().keySet().forEach(id -> start(id.value()));

@@ -75,7 +75,7 @@ public final class ApplyAgent extends AbstractAgent {
     private volatile boolean stopped;
 
     /** Applied entries whose futures are not complete yet. */
-    private record AppliedRun(EntryRun run, long first, List<byte[]> results) {}
+    private record AppliedRun(EntryRun run, long first, long last, List<byte[]> results) {}
 
     /** The replicated state and its snapshot lifecycle. */
     public record State(
@@ -102,8 +102,15 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     /** @param currentTerm the node's term, published no later than the commit index */
-    public ApplyAgent(State state, CommittedEntries committed, Loader loader, Completer completer, ByteBudget pendingBytes,
-            Probe probe, @Nullable Database database, LongSupplier currentTerm) {
+    public ApplyAgent(
+            State state,
+            CommittedEntries committed,
+            Loader loader,
+            Completer completer,
+            ByteBudget pendingBytes,
+            Probe probe,
+            @Nullable Database database,
+            LongSupplier currentTerm) {
         super("apply");
         this.state = state;
         this.database = database;
@@ -431,8 +438,7 @@ public final class ApplyAgent extends AbstractAgent {
             }
         }
         position.advance(run, lastIndex);
-        probe.onAllApplied(run, first, lastIndex);
-        AppliedRun applied = new AppliedRun(run, first, results);
+        AppliedRun applied = new AppliedRun(run, first, lastIndex, results);
         if (database == null) {
             complete(List.of(applied));
         } else {
@@ -444,6 +450,7 @@ public final class ApplyAgent extends AbstractAgent {
         long lastIndex = position.index();
         publishedIndex = lastIndex;
         for (AppliedRun applied : runs) {
+            probe.onAllApplied(applied.run, applied.first, applied.last);
             if (!applied.results.isEmpty()) {
                 callbackRequests.begin();
                 completeProposals(applied.run, applied.first, applied.results);

@@ -62,7 +62,8 @@ public final class Database {
      */
     public StoredState open(SupportedLevels levels) {
         saved = readRecords();
-        savedAsQuarantined = saved.flatMap(state -> state.replica().divergence()).isPresent();
+        savedAsQuarantined =
+                saved.flatMap(state -> state.replica().divergence()).isPresent();
         boolean rebuilds = parts.options().rebuildState();
         if (rebuilds && savedAsQuarantined) {
             // A wrong row can enter a snapshot long before it affects a result, so no local snapshot is trusted.
@@ -103,7 +104,8 @@ public final class Database {
             return Phase.REBUILD;
         }
         if (!levels.includes(state.replica().group().levels())) {
-            throw new StorageException(ReplicatedState.unsupported(state.replica().group().levels(), levels));
+            throw new StorageException(
+                    ReplicatedState.unsupported(state.replica().group().levels(), levels));
         }
         LogPosition logged = last.index() > stored.last().index() ? stored.last() : positionAt(last.index(), stored);
         if (logged.equals(last)) {
@@ -127,8 +129,8 @@ public final class Database {
     }
 
     private static String describe(NodeIdentity identity) {
-        return Long.toHexString(identity.storeId()) + " of node " + identity.node().value() + " in cluster '"
-                + identity.cluster() + "'";
+        return Long.toHexString(identity.storeId()) + " of node "
+                + identity.node().value() + " in cluster '" + identity.cluster() + "'";
     }
 
     private static StorageException mismatch(LogPosition applied, LogPosition logged) {
@@ -139,7 +141,8 @@ public final class Database {
     }
 
     private static String withRemedy(String problem) {
-        return problem + ". The database was not changed. Start the node with the database and storage that belong together,"
+        return problem
+                + ". The database was not changed. Start the node with the database and storage that belong together,"
                 + " or once with rebuildState(), which discards the database";
     }
 

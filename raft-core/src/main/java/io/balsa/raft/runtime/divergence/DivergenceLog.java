@@ -54,10 +54,10 @@ public final class DivergenceLog {
             return "and its database keeps the divergence: restart the node once with rebuildState()";
         }
         return snapshot < divergence.firstIndex()
-                        ? "before the divergence: a restart repairs the state unless the bug recurs;"
-                                + " if it does, stop the node, wipe its directory and restart it"
-                        : "after the divergence, so a restart does not repair it: stop the node, wipe its directory"
-                                + " and restart it";
+                ? "before the divergence: a restart repairs the state unless the bug recurs;"
+                        + " if it does, stop the node, wipe its directory and restart it"
+                : "after the divergence, so a restart does not repair it: stop the node, wipe its directory"
+                        + " and restart it";
     }
 
     /** On the leader. */

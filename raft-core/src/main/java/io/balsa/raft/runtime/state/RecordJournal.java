@@ -102,7 +102,8 @@ public final class RecordJournal {
             List<Long> obsolete = LongStream.range(1, storedCount).boxed().toList();
             return new RecordChanges(false, obsolete, restart(state));
         }
-        int flags = (state.replica().equals(replica) ? 0 : REPLICA) | (state.sessions().hasChanges() ? SESSIONS : 0);
+        int flags = (state.replica().equals(replica) ? 0 : REPLICA)
+                | (state.sessions().hasChanges() ? SESSIONS : 0);
         return new RecordChanges(false, List.of(), append(flags, state));
     }
 
@@ -160,7 +161,8 @@ public final class RecordJournal {
             SavedState state = new RecordJournal().read(records);
             out.writeLong(state.last().index());
             out.writeLong(state.last().term());
-            out.writeLong(state.progress().hashes().map(hashes -> hashes.lastHash()).orElse(0L));
+            out.writeLong(
+                    state.progress().hashes().map(hashes -> hashes.lastHash()).orElse(0L));
             out.writeLong(state.replica().membershipIndex());
             out.write(state.replica().group().encode());
             state.sessions().capture().writeTo(out);

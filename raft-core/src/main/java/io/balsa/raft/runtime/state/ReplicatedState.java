@@ -149,8 +149,9 @@ public final class ReplicatedState implements SnapshotContent.Library {
         try {
             List<byte[]> returned = stateMachine.applyAll(Collections.unmodifiableList(commands));
             if (returned == null || returned.size() != commands.size()) {
-                throw new IllegalStateException("applyAll returned "
-                        + (returned == null ? "null" : returned.size() + " results") + " for " + commands.size() + " commands");
+                throw new IllegalStateException(
+                        "applyAll returned " + (returned == null ? "null" : returned.size() + " results") + " for "
+                                + commands.size() + " commands");
             }
             results = new ArrayList<>(returned); // the state machine may reuse its list
         } catch (Throwable e) {
@@ -210,7 +211,8 @@ public final class ReplicatedState implements SnapshotContent.Library {
         sessions = saved.sessions();
         group = saved.replica().group();
         lastTerm = saved.last().term();
-        hashes.resume(saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
+        hashes.resume(
+                saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
     }
 
     @Override

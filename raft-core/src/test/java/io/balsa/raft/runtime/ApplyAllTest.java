@@ -1,0 +1,135 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.SteppedNode.ONE;
+import static io.balsa.raft.runtime.SteppedNode.THREE;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
+import static io.balsa.raft.runtime.SteppedNode.failureOf;
+import static io.balsa.raft.runtime.SteppedNode.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.ApplyFailedException;
+import io.balsa.raft.Command;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.message.HashReport;
+import io.balsa.raft.runtime.agent.NodeParts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Batch apply on a state machine that is not durable. Node 1 applies singly; the others override applyAll. */
+final class ApplyAllTest {
+
+    private static final StateMachine ECHO = Command::data;
+
+    private final List<Integer> batchSizes = new ArrayList<>();
+    private Function<List<Command>, List<byte[]>> batch = ECHO::applyAll;
+    private final SteppedCluster cluster = new SteppedCluster(
+            voters(1, 2, 3),
+            SteppedNode.config().transferOnClose(false).divergenceInterval(16).build(),
+            parts -> new NodeParts(
+                    parts.cluster(),
+                    parts.self(),
+                    parts.founding(),
+                    parts.self().equals(ONE) ? ECHO : new Batching(),
+                    parts.storage(),
+                    parts.transport(),
+                    parts.config(),
+                    Runnable::run));
+    private long first;
+
+    private final class Batching implements StateMachine {
+        @Override
+        public byte[] apply(Command command) {
+            return command.data();
+        }
+
+        @Override
+        public List<byte[]> applyAll(List<Command> commands) {
+            batchSizes.add(commands.size());
+            return batch.apply(commands);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private List<CompletableFuture<Applied>> propose(int count) {
+        if (cluster.awaitLeader() != 2) {
+            var unused = cluster.server(cluster.awaitLeader()).node.transferLeadership(2);
+        }
+        cluster.advance(Duration.ofSeconds(1));
+        RaftNode leader = cluster.server(2).node;
+        first = leader.status().lastIndex() + 1;
+        List<CompletableFuture<Applied>> futures = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            futures.add(leader.propose(new byte[] {(byte) i}));
+        }
+        cluster.advance(Duration.ofSeconds(1));
+        return futures;
+    }
+
+    private Throwable failureOfThree() {
+        propose(3).forEach(future -> assertThat(failureOf(future)).isInstanceOf(OutcomeUnknownException.class));
+        return failureOf(cluster.server(2).node.terminated());
+    }
+
+    @Test
+    void aBatchHasTheResultsAndHashesOfSingleApplies() {
+        List<CompletableFuture<Applied>> futures = propose(20);
+
+        assertThat(batchSizes).containsExactly(20, 20);
+        for (int i = 0; i < futures.size(); i++) {
+            assertThat(futures.get(i).getNow(null).result()).containsExactly(i);
+        }
+        List<HashReport> reports = cluster.sent(HashReport.class);
+        assertThat(reports).extracting(HashReport::from).contains(ONE, THREE);
+        assertThat(reports)
+                .extracting(HashReport::hash)
+                .containsOnly(reports.get(0).hash());
+    }
+
+    @Test
+    void theDefaultLoopNamesTheFailedCommand() {
+        StateMachine failsAtSecond = command -> new byte[-command.data()[0]];
+        batch = failsAtSecond::applyAll;
+
+        assertThat(failureOfThree())
+                .hasMessage("the state machine failed at index " + (first + 1))
+                .hasCauseInstanceOf(NegativeArraySizeException.class);
+    }
+
+    @Test
+    void aBatchThatFailsAsAWholeNamesItsRange() {
+        batch = commands -> {
+            throw new StackOverflowError();
+        };
+
+        assertThat(failureOfThree())
+                .isInstanceOf(StackOverflowError.class)
+                .hasSuppressedException(new ApplyFailedException(first, first + 2));
+    }
+
+    @Test
+    void missingResultsStopTheNode() {
+        batch = commands -> List.of();
+
+        assertThat(failureOfThree()).hasMessage("applyAll returned 0 results for 3 commands");
+    }
+
+    @Test
+    void aNullResultNamesItsCommand() {
+        batch = commands -> Arrays.asList(bytes(0), null, bytes(0));
+
+        assertThat(failureOfThree()).hasMessageEndingWith("null for the command at index " + (first + 1));
+    }
+}
