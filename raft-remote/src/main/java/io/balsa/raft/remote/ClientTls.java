@@ -3,6 +3,7 @@ package io.balsa.raft.remote;
 import io.balsa.raft.transport.http.Tls;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -16,6 +17,14 @@ import javax.net.ssl.TrustManagerFactory;
 public final class ClientTls {
 
     private ClientTls() {}
+
+    static SSLContext contextOf(Tls certificates) {
+        try {
+            return certificates.newContext();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
 
     /**
      * A context for a client without a certificate, which trusts only the CAs in a PEM or DER file.

@@ -1,0 +1,36 @@
+package io.balsa.raft.remote;
+
+import java.util.Objects;
+
+/** A remote request was rejected for a reason that retrying does not fix. It took no effect. */
+public final class RequestRejectedException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    /** Why a request was rejected. */
+    public enum Reason {
+        /** Credentials are missing or wrong, or the TLS handshake failed. */
+        UNAUTHENTICATED,
+        /** The caller lacks the right. */
+        FORBIDDEN,
+        /** No known endpoint has the group. */
+        UNKNOWN_GROUP,
+        /** The server belongs to another cluster, or does not speak this protocol. */
+        WRONG_SERVER,
+        /** The query threw an exception, or the service has no query handler. */
+        QUERY_FAILED
+    }
+
+    private final Reason reason;
+
+    /** Creates an exception with this reason and message. */
+    public RequestRejectedException(Reason reason, String message) {
+        super(message);
+        this.reason = Objects.requireNonNull(reason, "reason");
+    }
+
+    /** Why the request was rejected. */
+    public Reason reason() {
+        return reason;
+    }
+}

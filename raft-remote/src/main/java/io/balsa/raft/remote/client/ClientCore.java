@@ -1,0 +1,178 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.remote.protocol.Item;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The client without threads, clock or I/O. Admits requests from any thread and runs them on the environment's. */
+public final class ClientCore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final ClientSettings settings;
+    private final Environment environment;
+    private final Directory directory;
+    private final Delivery delivery;
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+
+    // Confined to the client's thread.
+    private final Map<Integer, GroupSession> sessions = new LinkedHashMap<>();
+    private final Set<GroupSession> active = new LinkedHashSet<>();
+    private boolean ticking;
+
+    // Guarded by this.
+    private List<Runnable> inbox = new ArrayList<>();
+    private int pendingRequests;
+    private long pendingBytes;
+    private boolean closed;
+
+    /** Starts discovering endpoints. */
+    public ClientCore(ClientSettings settings, Environment environment) {
+        this.settings = settings;
+        this.environment = environment;
+        directory = new Directory(settings.seeds());
+        delivery = new Delivery(settings, environment, this::execute, directory);
+        execute(this::probe);
+    }
+
+    /** Applies a command exactly once. */
+    public CompletableFuture<Applied> propose(int group, byte[] command) {
+        return admit(command, call -> {
+            GroupSession session =
+                    sessions.computeIfAbsent(group, id -> new GroupSession(id, settings, environment, delivery));
+            active.add(session);
+            session.propose(call);
+        });
+    }
+
+    /** Runs a query, or appends a session request at most once. */
+    public CompletableFuture<byte[]> send(Item item) {
+        return admit(item.payload(), call -> {
+            var unused = delivery.submit(item, call.deadlineNanos, call.future::isDone)
+                    .whenComplete((result, failure) -> {
+                        if (failure == null) {
+                            call.complete(result);
+                        } else {
+                            call.fail(failure);
+                        }
+                    });
+        });
+    }
+
+    public List<URI> endpoints() {
+        return directory.links().stream().map(link -> link.address).toList();
+    }
+
+    private synchronized <T> CompletableFuture<T> admit(byte[] payload, Consumer<Call<T>> start) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedException());
+        }
+        if (payload.length > settings.maxPendingBytes()) {
+            return CompletableFuture.failedFuture(new ProposalRefusedException(
+                    ProposalRefusedException.Reason.TOO_LARGE,
+                    "a request of " + payload.length + " bytes exceeds the client's limit of "
+                            + settings.maxPendingBytes()));
+        }
+        if (pendingRequests >= settings.maxPendingRequests()
+                || pendingBytes + payload.length > settings.maxPendingBytes()) {
+            return CompletableFuture.failedFuture(new ProposalRefusedException(
+                    ProposalRefusedException.Reason.OVERLOADED,
+                    "the client already has " + pendingRequests + " requests of " + pendingBytes + " bytes pending"));
+        }
+        pendingRequests++;
+        pendingBytes += payload.length;
+        Call<T> call =
+                new Call<>(payload, environment.nanoTime() + settings.timeoutNanos(), () -> release(payload.length));
+        execute(() -> start.accept(call));
+        return call.future;
+    }
+
+    private synchronized void release(int bytes) {
+        pendingRequests--;
+        pendingBytes -= bytes;
+    }
+
+    private synchronized void execute(Runnable task) {
+        inbox.add(task);
+        if (inbox.size() == 1) {
+            environment.schedule(0, this::drain);
+        }
+    }
+
+    private synchronized List<Runnable> takeInbox() {
+        List<Runnable> tasks = inbox;
+        inbox = new ArrayList<>();
+        return tasks;
+    }
+
+    private void drain() {
+        if (terminated.isDone()) {
+            return;
+        }
+        takeInbox().forEach(this::run);
+        takeInbox().forEach(this::run); // what the callbacks submitted joins the same batches
+        run(delivery::flush);
+        if (!ticking && !(active.isEmpty() && delivery.isIdle())) {
+            ticking = true;
+            environment.schedule(TICK_NANOS, () -> execute(this::tick));
+        }
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("The client of cluster {} failed and is closing", settings.cluster(), e);
+            var unused = close();
+        }
+    }
+
+    private void tick() {
+        ticking = false;
+        long nowNanos = environment.nanoTime();
+        delivery.tick(nowNanos);
+        active.removeIf(session -> !session.tick(nowNanos));
+    }
+
+    private void probe() {
+        delivery.probe();
+        environment.schedule(PROBE_NANOS, () -> execute(this::probe));
+    }
+
+    /** Fails pending requests, and completes after a short attempt to end the sessions. */
+    public synchronized CompletableFuture<Void> close() {
+        if (!closed) {
+            closed = true;
+            execute(() -> {
+                environment.schedule(CLOSE_NANOS, () -> terminated.complete(null));
+                sessions.values().forEach(GroupSession::stop);
+                delivery.failAll();
+                var unused = CompletableFuture.allOf(sessions.values().stream()
+                                .map(GroupSession::end)
+                                .toArray(CompletableFuture<?>[]::new))
+                        .whenComplete((done, failure) -> terminated.complete(null));
+            });
+        }
+        return terminated;
+    }
+
+    static NodeStoppedException closedException() {
+        return new NodeStoppedException("the client is closed");
+    }
+}

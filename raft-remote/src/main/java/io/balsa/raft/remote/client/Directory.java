@@ -1,0 +1,97 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.remote.protocol.EndpointAddress;
+import io.balsa.raft.remote.protocol.Reply;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The endpoints that a client knows: its seeds, which it keeps, and those it has discovered. */
+final class Directory {
+
+    private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final List<URI> seeds;
+    private final Map<URI, Link> byAddress = new LinkedHashMap<>();
+    private volatile List<Link> links;
+    private List<Link> lastListed = List.of();
+
+    Directory(List<URI> seeds) {
+        this.seeds = seeds;
+        seeds.forEach(seed -> byAddress.put(seed, new Link(seed)));
+        links = List.copyOf(byAddress.values());
+    }
+
+    /** Never empty. Any thread may read the addresses. */
+    List<Link> links() {
+        return links;
+    }
+
+    boolean contains(Link link) {
+        return link.equals(byAddress.get(link.address));
+    }
+
+    /** The link to an announced address, unless that is invalid or would downgrade TLS to plaintext. */
+    Optional<Link> learn(String announced, Link source, long nowNanos) {
+        URI address;
+        try {
+            address = EndpointAddress.parse(announced, source.address.getScheme());
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+        if (source.address.getScheme().equals("https") && !address.getScheme().equals("https")) {
+            return Optional.empty();
+        }
+        if (!byAddress.containsKey(address) && byAddress.size() < 2 * Membership.MAX_MEMBERS) {
+            byAddress.put(address, new Link(address));
+            links = List.copyOf(byAddress.values());
+        }
+        Optional<Link> link = Optional.ofNullable(byAddress.get(address));
+        link.ifPresent(found -> found.seenNanos = nowNanos);
+        return link;
+    }
+
+    void onListing(Reply listing, Link source, long nowNanos) {
+        source.directoryChecksum = listing.checksum();
+        lastListed = listing.text()
+                .lines()
+                .limit(Membership.MAX_MEMBERS)
+                .flatMap(line -> learn(line, source, nowNanos).stream())
+                .toList();
+    }
+
+    /** Forgets endpoints that are long gone, but none while the client itself may be disconnected. */
+    void prune(long nowNanos) {
+        if (links.stream().anyMatch(link -> !link.isDown)
+                && byAddress
+                        .values()
+                        .removeIf(link -> isGone(link)
+                                && link.isIdle()
+                                && nowNanos - link.seenNanos > FORGET_NANOS
+                                && !seeds.contains(link.address))) {
+            links = List.copyOf(byAddress.values());
+            links.forEach(link -> link.directoryChecksum = 0); // another endpoint may still list it
+        }
+    }
+
+    private boolean isGone(Link link) {
+        return link.isDown && !lastListed.isEmpty() && !lastListed.contains(link);
+    }
+
+    boolean isCoveredBy(Set<URI> addresses) {
+        return links.stream().allMatch(link -> addresses.contains(link.address) || isGone(link));
+    }
+
+    /** The endpoint for this turn among those that match, or among all if none does. */
+    Link pick(int turn, Predicate<Link> preferred) {
+        List<Link> matching = links.stream().filter(preferred).toList();
+        List<Link> candidates = matching.isEmpty() ? links : matching;
+        return candidates.get(Math.floorMod(turn, candidates.size()));
+    }
+}

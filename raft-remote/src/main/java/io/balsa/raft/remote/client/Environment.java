@@ -1,0 +1,36 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.remote.protocol.Reply;
+import java.net.URI;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The client's clock, thread and network. The simulator substitutes its own. */
+public interface Environment {
+
+    long nanoTime();
+
+    /** Runs a task on the client's one thread. Called by any thread. */
+    void schedule(long delayNanos, Runnable task);
+
+    /** Sends a batch at most once. Calls back in order on any thread, and ends exactly once within the timeout. */
+    void send(URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd);
+
+    /** How an exchange ended, which decides the fate of its unanswered items. */
+    record Ending(Kind kind, String message) {
+
+        public static final Ending COMPLETE = new Ending(Kind.COMPLETE, "no result within the attempt timeout");
+
+        /** Only after the first two may an item have been executed. */
+        public enum Kind {
+            COMPLETE,
+            BROKEN,
+            NOT_SENT,
+            BUSY,
+            TOO_LARGE,
+            UNAUTHENTICATED,
+            FORBIDDEN,
+            WRONG_SERVER
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.protocol.ReplyDecoder;
+import java.io.EOFException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.Response;
+import org.eclipse.jetty.client.Result;
+import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The real environment: daemon threads, the system clock and HTTP/1.1 connections shared by all groups. */
+public final class HttpEnvironment implements Environment, AutoCloseable {
+
+    public static final String TOKEN_EXPOSED =
+            "the token would be sent unencrypted; use TLS or choose plaintext explicitly";
+
+    private static final int MAX_ERROR_BYTES = 4096;
+
+    private final HttpClient http = new HttpClient();
+    private final ScheduledThreadPoolExecutor executor;
+    private final Optional<String> token;
+    private final Predicate<URI> permitted;
+    private volatile @Nullable Thread thread;
+
+    public HttpEnvironment(
+            ClientSettings settings, Optional<SSLContext> tls, Optional<String> token, Predicate<URI> permitted) {
+        this.permitted = permitted;
+        this.token = token;
+        executor = new ScheduledThreadPoolExecutor(1, this::newThread, new ThreadPoolExecutor.DiscardPolicy());
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        QueuedThreadPool threads = new QueuedThreadPool(16, 2);
+        threads.setName("raft-client-io");
+        threads.setDaemon(true);
+        http.setExecutor(threads);
+        http.setScheduler(new ScheduledExecutorScheduler("raft-client-timer", true));
+        SslContextFactory.Client factory = new SslContextFactory.Client();
+        tls.ifPresent(factory::setSslContext);
+        http.setSslContextFactory(factory);
+        http.setHttpCookieStore(new HttpCookieStore.Empty());
+        http.setMaxConnectionsPerDestination(Link.MAX_BATCHES);
+        http.setConnectTimeout(TimeUnit.NANOSECONDS.toMillis(settings.attemptNanos()));
+        http.setIdleTimeout(20_000); // below the endpoint's, so that no batch meets a closing connection
+        http.setDestinationIdleTimeout(60_000);
+        LifeCycle.start(http);
+        http.getProtocolHandlers().clear(); // they would resend after a redirect or an authentication challenge
+        http.getContentDecoderFactories().clear();
+    }
+
+    private Thread newThread(Runnable task) {
+        Thread created = new Thread(task, "raft-client");
+        created.setDaemon(true);
+        thread = created;
+        return created;
+    }
+
+    public boolean isClientThread() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        var unused = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void send(
+            URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        if (!permitted.test(endpoint)) {
+            onEnd.accept(new Ending(Ending.Kind.UNAUTHENTICATED, TOKEN_EXPOSED));
+            return;
+        }
+        Attempt attempt = new Attempt(onReplies, onEnd);
+        try {
+            http.newRequest(endpoint + Batch.PATH)
+                    .method("POST")
+                    .headers(headers -> token.ifPresent(value -> headers.put("Authorization", "Bearer " + value)))
+                    .body(new BytesRequestContent(Batch.CONTENT_TYPE, batch))
+                    .timeout(timeoutNanos, TimeUnit.NANOSECONDS)
+                    .idleTimeout(2 * timeoutNanos, TimeUnit.NANOSECONDS)
+                    .onRequestBegin(request -> attempt.begun = true)
+                    .send(attempt);
+        } catch (IllegalArgumentException e) {
+            onEnd.accept(new Ending(Ending.Kind.NOT_SENT, e.toString()));
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdown();
+        LifeCycle.stop(http);
+    }
+
+    private static final class Attempt implements Response.Listener {
+        private final ReplyDecoder decoder = new ReplyDecoder();
+        private final ByteBuffer error = ByteBuffer.allocate(MAX_ERROR_BYTES);
+        private final Consumer<List<Reply>> onReplies;
+        private final Consumer<Ending> onEnd;
+        private volatile boolean begun;
+        private volatile int status;
+        private int replyCount;
+
+        Attempt(Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+            this.onReplies = onReplies;
+            this.onEnd = onEnd;
+        }
+
+        @Override
+        public void onHeaders(Response response) {
+            status = response.getStatus();
+        }
+
+        private boolean hasReplies(Response response) {
+            return status == 200
+                    && String.valueOf(response.getHeaders().get("Content-Type")).startsWith(Batch.CONTENT_TYPE);
+        }
+
+        @Override
+        public void onContent(Response response, ByteBuffer content) {
+            if (!hasReplies(response)) {
+                error.put(content.slice(content.position(), Math.min(content.remaining(), error.remaining())));
+                return;
+            }
+            try {
+                List<Reply> replies = decoder.accept(content);
+                replyCount += replies.size();
+                if (replyCount > Batch.MAX_ITEMS + 1) {
+                    throw new IllegalArgumentException("the response has too many replies");
+                }
+                onReplies.accept(replies);
+            } catch (IllegalArgumentException e) {
+                var unused = response.abort(e);
+            }
+        }
+
+        @Override
+        public void onComplete(Result result) {
+            if (status != 0 && !hasReplies(result.getResponse())) {
+                onEnd.accept(new Ending(kindOf(result.getResponse()), errorMessage()));
+            } else if (result.isSucceeded()) {
+                onEnd.accept(Ending.COMPLETE);
+            } else if (isCertificateRejected(result.getFailure())) {
+                onEnd.accept(new Ending(
+                        Ending.Kind.UNAUTHENTICATED,
+                        "the TLS handshake failed: " + result.getFailure().getMessage()));
+            } else {
+                String message = result.getFailure() instanceof EOFException
+                        ? "the connection was closed"
+                        : result.getFailure().toString();
+                onEnd.accept(new Ending(begun ? Ending.Kind.BROKEN : Ending.Kind.NOT_SENT, message));
+            }
+        }
+
+        /** A handshake also fails when the server dies, which is worth a retry. */
+        private static boolean isCertificateRejected(Throwable failure) {
+            return failure instanceof SSLHandshakeException
+                    && (failure.getCause() instanceof CertificateException
+                            || String.valueOf(failure.getMessage()).contains("fatal alert"));
+        }
+
+        /** A proxy may report a server error after it has forwarded the batch. */
+        private Ending.Kind kindOf(Response response) {
+            return switch (status) {
+                case 401 -> Ending.Kind.UNAUTHENTICATED;
+                case 403 -> Ending.Kind.FORBIDDEN;
+                case 413 -> Ending.Kind.TOO_LARGE;
+                case 410 -> Ending.Kind.NOT_SENT;
+                case 301, 302, 307, 308, 400, 404, 405, 421 -> Ending.Kind.WRONG_SERVER;
+                default -> response.getHeaders().contains(Router.REFUSED) ? Ending.Kind.BUSY : Ending.Kind.BROKEN;
+            };
+        }
+
+        private String errorMessage() {
+            String fallback = "HTTP status " + status + " from a server that is not a Balsa endpoint";
+            try {
+                return JsonMapper.shared()
+                        .readTree(error.array(), 0, error.position())
+                        .path("error")
+                        .stringValueOpt()
+                        .map(message -> message + " (HTTP " + status + ")")
+                        .orElse(fallback);
+            } catch (JacksonException e) {
+                return fallback;
+            }
+        }
+    }
+}

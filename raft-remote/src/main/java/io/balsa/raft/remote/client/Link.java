@@ -1,0 +1,168 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Item;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches the operations of all groups for one endpoint. Nothing waits for a timer: batches grow while earlier ones
+ * are in flight. A flow may occupy only a few batches, so a stalled group leaves connections for the others.
+ */
+final class Link {
+
+    static final int MAX_BATCHES = 16;
+
+    private static final int MAX_BATCHES_PER_FLOW = 3;
+    private static final int MAX_BATCH_BYTES = 256 << 10;
+
+    /** Operations that tend to stall together. */
+    private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex) {}
+
+    private static final class Flow {
+        private final FlowKey key;
+        private final Deque<Operation> queue = new ArrayDeque<>();
+        private int batches;
+
+        Flow(FlowKey key) {
+            this.key = key;
+        }
+    }
+
+    /** A flow's part of one batch. */
+    private static final class Share {
+        private final Flow flow;
+        private int unanswered;
+
+        Share(Flow flow) {
+            this.flow = flow;
+        }
+    }
+
+    private record Slot(Operation operation, Share share) {}
+
+    final URI address;
+    int directoryChecksum;
+    /** Whether the last exchange failed. */
+    boolean isDown;
+    /** When the endpoint last replied or was named by another. */
+    long seenNanos;
+
+    private final Map<FlowKey, Flow> flows = new LinkedHashMap<>();
+    private final Set<Flow> sendable = new LinkedHashSet<>();
+    private int batches;
+
+    Link(URI address) {
+        this.address = address;
+    }
+
+    void enqueue(Operation operation) {
+        Item item = operation.item;
+        Flow flow = flows.computeIfAbsent(new FlowKey(item.group(), item.kind(), item.minIndex() > 0), Flow::new);
+        flow.queue.add(operation);
+        update(flow);
+    }
+
+    boolean canSend() {
+        return batches < MAX_BATCHES && !sendable.isEmpty();
+    }
+
+    boolean isIdle() {
+        return batches == 0 && flows.isEmpty();
+    }
+
+    /** Takes flows in turn. An oversized item travels alone, so that its refusal affects no other. */
+    Flight nextBatch() {
+        Flight flight = new Flight();
+        batches++;
+        for (int turns = sendable.size(); turns > 0; turns--) {
+            Flow flow = sendable.iterator().next();
+            if (!flight.fits(flow.queue.element())) {
+                break;
+            }
+            Share share = new Share(flow);
+            while (!flow.queue.isEmpty() && flight.fits(flow.queue.element())) {
+                flight.add(flow.queue.remove(), share);
+            }
+            flow.batches += Integer.signum(share.unanswered);
+            sendable.remove(flow);
+            update(flow);
+        }
+        return flight;
+    }
+
+    List<Operation> removeQueued(Predicate<Operation> condition) {
+        List<Operation> removed = new ArrayList<>();
+        for (Flow flow : List.copyOf(flows.values())) {
+            flow.queue.removeIf(operation -> condition.test(operation) && removed.add(operation));
+            update(flow);
+        }
+        return removed;
+    }
+
+    private void update(Flow flow) {
+        if (!flow.queue.isEmpty() && flow.batches < MAX_BATCHES_PER_FLOW) {
+            sendable.add(flow);
+        } else {
+            sendable.remove(flow);
+        }
+        if (flow.queue.isEmpty() && flow.batches == 0) {
+            flows.remove(flow.key);
+        }
+    }
+
+    /** A batch in flight. */
+    final class Flight {
+        final List<Item> items = new ArrayList<>();
+        private final List<@Nullable Slot> slots = new ArrayList<>();
+        private long sizeBytes;
+
+        private boolean fits(Operation operation) {
+            return items.isEmpty()
+                    || (items.size() < Batch.MAX_ITEMS && sizeBytes + operation.item.sizeBytes() <= MAX_BATCH_BYTES);
+        }
+
+        private void add(Operation operation, Share share) {
+            if (!operation.result.isDone() && !operation.isWithdrawn.getAsBoolean()) {
+                operation.state = Operation.State.IN_FLIGHT;
+                items.add(operation.item);
+                slots.add(new Slot(operation, share));
+                sizeBytes += operation.item.sizeBytes();
+                share.unanswered++;
+            }
+        }
+
+        /** The operation at this position, unless it was taken before or has timed out. */
+        Optional<Operation> take(int index) {
+            Slot slot = index < slots.size() ? slots.set(index, null) : null;
+            if (slot == null) {
+                return Optional.empty();
+            }
+            if (--slot.share.unanswered == 0) {
+                slot.share.flow.batches--;
+                update(slot.share.flow);
+            }
+            return Optional.of(slot.operation).filter(operation -> !operation.result.isDone());
+        }
+
+        /** Returns the unanswered operations. */
+        List<Operation> end() {
+            batches--;
+            List<Operation> unanswered = new ArrayList<>();
+            for (int i = 0; i < slots.size(); i++) {
+                take(i).ifPresent(unanswered::add);
+            }
+            return unanswered;
+        }
+    }
+}

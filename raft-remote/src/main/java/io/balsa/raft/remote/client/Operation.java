@@ -1,0 +1,57 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.remote.RequestRejectedException;
+import io.balsa.raft.remote.protocol.Item;
+import java.net.URI;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** An item on its way to a node that accepts it. Confined to the client's thread. */
+final class Operation {
+
+    static final String TIMED_OUT = "the request timed out and took no effect: ";
+
+    enum State {
+        QUEUED,
+        IN_FLIGHT,
+        BACKING_OFF
+    }
+
+    final Item item;
+    final long deadlineNanos;
+    final BooleanSupplier isWithdrawn;
+    final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    State state = State.QUEUED;
+    int failures;
+    long retryNanos;
+    /** How often its group had changed endpoints when this attempt began. */
+    int moves;
+
+    String lastProblem = "no endpoint replied";
+    Set<URI> rejectedBy = Set.of();
+
+    @Nullable
+    RequestRejectedException rejection;
+
+    Operation(Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
+        this.item = item;
+        this.deadlineNanos = deadlineNanos;
+        this.isWithdrawn = isWithdrawn;
+    }
+
+    boolean mayBeApplied() {
+        return state == State.IN_FLIGHT && !item.isRead();
+    }
+
+    static long backoffNanos(int failures) {
+        return TimeUnit.MILLISECONDS.toNanos(4) << Math.min(failures, 6);
+    }
+
+    static ProposalRefusedException timedOut(String problem) {
+        return new ProposalRefusedException(ProposalRefusedException.Reason.TIMED_OUT, TIMED_OUT + problem);
+    }
+}

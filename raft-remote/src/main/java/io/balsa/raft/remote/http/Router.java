@@ -1,0 +1,216 @@
+package io.balsa.raft.remote.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.remote.protocol.Batch;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves routes, checking credentials and limits before it reads a body. Thread-safe. */
+public final class Router implements HttpHandler {
+
+    /** A response header that marks a refusal made before any handler ran. A proxy's error lacks it. */
+    public static final String REFUSED = "Balsa-Refused";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+    private static final Caller UNIDENTIFIED = new Caller(Caller.ANONYMOUS, Set.of(), (caller, right, group) -> false);
+    private static final long UPLOAD_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Bodies up to this size are bounded by the request slots alone, so admin calls pass while batches are refused. */
+    private static final int UNCHARGED_BYTES = 4 << 10;
+
+    private record Entry(Route route, Semaphore slots) {}
+
+    private final List<Entry> entries;
+    private final AccessControl access;
+    private final Semaphore bodyBytes;
+
+    /** A router in which the first matching route wins. */
+    public Router(List<Route> routes, AccessControl access, Limits limits) {
+        this.entries = routes.stream()
+                .map(route -> new Entry(route, new Semaphore(limits.maxConcurrentRequests())))
+                .toList();
+        this.access = access;
+        this.bodyBytes = new Semaphore(limits.maxBufferedBytes());
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        serve(new JdkExchange(exchange));
+        exchange.close(); // after an exception, the server aborts the connection instead
+    }
+
+    /** Serves one request, and blocks until the response is sent. After an exception, abort the connection. */
+    public void serve(Exchange exchange) throws IOException {
+        List<Runnable> releases = new ArrayList<>(2);
+        try {
+            respond(exchange, releases)
+                    .with("X-Content-Type-Options", "nosniff")
+                    .sendTo(exchange);
+        } finally {
+            releases.forEach(Runnable::run);
+        }
+    }
+
+    private Response respond(Exchange exchange, List<Runnable> releases) throws IOException {
+        try {
+            Entry entry = find(exchange);
+            Route route = entry.route;
+            Caller caller = route.rights().isEmpty() ? UNIDENTIFIED : access.authenticate(exchange);
+            Map<String, String> parameters = parameters(exchange.rawQuery());
+            int group = (int) number("group", parameters.getOrDefault("group", "0"), Integer.MAX_VALUE);
+            if (!route.rights().isEmpty()) {
+                authorize(caller, route, group);
+            }
+            if (!route.method().equals("GET") && isCrossOrigin(exchange)) {
+                throw new HttpProblem(403, "cross-origin requests are refused");
+            }
+            acquire(entry.slots, 1, "too many concurrent requests", releases);
+            byte[] body = read(exchange, route.maxBodyBytes(), releases);
+            return invoke(route, new Request(exchange, caller, group, parameters, body));
+        } catch (HttpProblem problem) {
+            Response refusal = problem.response().with(REFUSED, "true");
+            return problem.status() == 405 ? refusal.with("Allow", methods(exchange.path())) : refusal;
+        }
+    }
+
+    private static void authorize(Caller caller, Route route, int group) {
+        // A batch names a group per item, so its handler applies the rule.
+        AccessControl.Rule rule = route.path().equals(Batch.PATH) ? (name, right, id) -> true : caller.rule();
+        new Caller(caller.name(), caller.rights(), rule).require(route.rights(), group);
+    }
+
+    private Entry find(Exchange exchange) {
+        String path = exchange.path();
+        String method = exchange.method().equals("HEAD") ? "GET" : exchange.method();
+        for (Entry entry : entries) {
+            if (entry.route.method().equals(method) && entry.route.matches(path)) {
+                return entry;
+            }
+        }
+        String allowed = methods(path);
+        throw allowed.isEmpty()
+                ? new HttpProblem(404, "no such route: " + path)
+                : new HttpProblem(405, path + " accepts only " + allowed);
+    }
+
+    private String methods(String path) {
+        return entries.stream()
+                .map(Entry::route)
+                .filter(route -> route.matches(path))
+                .map(Route::method)
+                .distinct()
+                .collect(Collectors.joining(", "));
+    }
+
+    private static Map<String, String> parameters(String query) {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        try {
+            for (String pair : query.split("&", -1)) {
+                String[] parts = pair.split("=", 2);
+                String value = parts.length == 2 ? URLDecoder.decode(parts[1], UTF_8) : "";
+                if (!pair.isEmpty() && parameters.put(URLDecoder.decode(parts[0], UTF_8), value) != null) {
+                    throw new HttpProblem(400, "parameter '" + parts[0] + "' is given twice");
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            throw new HttpProblem(400, "the query has an invalid percent escape");
+        }
+        return parameters;
+    }
+
+    private static long number(String name, String text, long max) {
+        boolean digits = !text.isEmpty() && text.length() < 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        if (!digits || Long.parseLong(text) > max) {
+            throw new HttpProblem(400, name + " must be a number from 0 to " + max + ", not '" + text + "'");
+        }
+        return Long.parseLong(text);
+    }
+
+    /** Whether a browser sent the request for another origin's page, possibly with remembered credentials. */
+    public static boolean isCrossOrigin(Exchange exchange) {
+        String own = (exchange.isSecure() ? "https://" : "http://")
+                + exchange.header("Host").orElse("");
+        return exchange.header("Sec-Fetch-Site")
+                .map(site -> !site.equals("same-origin") && !site.equals("none"))
+                .orElseGet(() -> !exchange.header("Origin").orElse(own).equals(own));
+    }
+
+    private static void acquire(Semaphore budget, int amount, String shortage, List<Runnable> releases) {
+        if (!budget.tryAcquire(amount)) {
+            throw new HttpProblem(503, "the endpoint is overloaded: " + shortage);
+        }
+        releases.add(() -> budget.release(amount));
+    }
+
+    private byte[] read(Exchange exchange, int maxBytes, List<Runnable> releases) throws IOException {
+        Optional<Long> declared =
+                exchange.header("Content-Length").map(text -> number("Content-Length", text, Long.MAX_VALUE));
+        boolean bodiless = Set.of("GET", "HEAD").contains(exchange.method())
+                && exchange.header("Transfer-Encoding").isEmpty();
+        long capacity = declared.orElse(bodiless ? 0L : maxBytes);
+        if (capacity > maxBytes) {
+            throw tooLarge(maxBytes);
+        }
+        if (capacity == 0) {
+            return new byte[0];
+        }
+        if (capacity > UNCHARGED_BYTES) {
+            acquire(bodyBytes, (int) capacity, "too many request bytes are buffered", releases);
+        }
+        byte[] body = new byte[(int) capacity];
+        InputStream in = exchange.body();
+        long startNanos = System.nanoTime();
+        for (int length = 0; length < body.length; ) {
+            int count = in.read(body, length, body.length - length);
+            if (count < 0) {
+                if (declared.isPresent()) {
+                    throw new HttpProblem(400, "the body is shorter than its Content-Length");
+                }
+                return Arrays.copyOf(body, length);
+            }
+            if (System.nanoTime() - startNanos > UPLOAD_NANOS) {
+                throw new HttpProblem(408, "the body did not arrive within 30 seconds");
+            }
+            length += count;
+        }
+        if (in.read() >= 0) {
+            throw tooLarge(maxBytes);
+        }
+        return body;
+    }
+
+    private static HttpProblem tooLarge(int maxBytes) {
+        return new HttpProblem(413, "the body exceeds the limit of " + maxBytes + " bytes");
+    }
+
+    private static Response invoke(Route route, Request request) throws InterruptedIOException {
+        try {
+            return route.handler().handle(request);
+        } catch (HttpProblem problem) {
+            return problem.response();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the server is stopping");
+        } catch (IOException | RuntimeException e) {
+            LOG.error("{} {} failed", route.method(), route.path(), e);
+            return Response.error(500, "the request failed; see the server's log");
+        }
+    }
+}

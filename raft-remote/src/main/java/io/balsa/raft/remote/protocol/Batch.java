@@ -1,0 +1,79 @@
+package io.balsa.raft.remote.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The body of a request. A batch without items only asks for the directory.
+ *
+ * @param waitMillis how long the endpoint waits for results before it ends the response
+ * @param directoryChecksum of the last directory received from this endpoint, which resends it only if it differs
+ */
+public record Batch(String cluster, int waitMillis, int directoryChecksum, List<Item> items) {
+
+    public static final String PATH = "/v1/batch";
+    public static final String CONTENT_TYPE = "application/vnd.balsa.batch";
+    public static final int MAX_ITEMS = 1024;
+    public static final int MAX_WAIT_MILLIS = 60_000;
+
+    private static final byte VERSION = 1;
+    private static final List<Item.Kind> KINDS = List.of(Item.Kind.values());
+
+    public byte[] encode() {
+        byte[] name = cluster.getBytes(UTF_8);
+        ByteBuffer out = ByteBuffer.allocate(1
+                + 4 * Integer.BYTES
+                + name.length
+                + items.stream().mapToInt(Item::sizeBytes).sum());
+        out.put(VERSION).putInt(name.length).put(name);
+        out.putInt(waitMillis).putInt(directoryChecksum).putInt(items.size());
+        for (Item item : items) {
+            out.put((byte) KINDS.indexOf(item.kind())).putInt(item.group()).putLong(item.minIndex());
+            out.putInt(item.payload().length).put(item.payload());
+        }
+        return out.array();
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the bytes are exactly one batch. */
+    public static Batch decode(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        try {
+            byte version = in.get();
+            if (version != VERSION) {
+                throw new IllegalArgumentException("batch version " + version + " is not supported; use " + VERSION);
+            }
+            String cluster = new String(bytes(in, "the cluster name's length", 1024), UTF_8);
+            int waitMillis = atMost("the wait", in.getInt(), MAX_WAIT_MILLIS);
+            int checksum = in.getInt();
+            List<Item> items = new ArrayList<>();
+            for (int count = atMost("the item count", in.getInt(), MAX_ITEMS); count > 0; count--) {
+                Item.Kind kind = KINDS.get(atMost("an item's kind", in.get(), KINDS.size() - 1));
+                items.add(new Item(kind, in.getInt(), in.getLong(), bytes(in, "an item's length", bytes.length)));
+            }
+            if (in.hasRemaining()) {
+                throw new IllegalArgumentException("the batch has " + in.remaining() + " trailing bytes");
+            }
+            return new Batch(cluster, waitMillis, checksum, items);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the batch is truncated", e);
+        }
+    }
+
+    private static byte[] bytes(ByteBuffer in, String name, int maxLength) {
+        int length = in.getInt();
+        byte[] bytes = new byte[atMost(name, length, Math.min(maxLength, in.remaining()))];
+        in.get(bytes);
+        return bytes;
+    }
+
+    static int atMost(String name, int value, int max) {
+        if (value < 0 || value > max) {
+            throw new IllegalArgumentException(name + " must be 0 to " + max + ", not " + value);
+        }
+        return value;
+    }
+}

@@ -1,0 +1,67 @@
+package io.balsa.raft.remote.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * The outcome of one item. A response is a stream of replies in completion order.
+ *
+ * @param item the item's position in its batch
+ * @param payload a message in UTF-8, unless the status says otherwise
+ */
+@SuppressWarnings("ArrayRecordComponent") // replies are never compared
+public record Reply(int item, Status status, byte[] payload) {
+
+    public static final int MAX_PAYLOAD_BYTES = 64 << 20;
+
+    static final int HEADER_BYTES = Short.BYTES + 1 + Integer.BYTES;
+    static final List<Status> STATUSES = List.of(Status.values());
+
+    /** The ordinal is the code on the wire: append only. Only OK and UNKNOWN can mean that a command was applied. */
+    public enum Status {
+        /** The payload is the result. */
+        OK,
+        UNKNOWN,
+        /** Belongs to no item. The payload lists the known endpoints, one URL per line. */
+        DIRECTORY,
+        /** The payload is the URL of the leader's endpoint. */
+        REDIRECT,
+        /** Try another node. */
+        UNAVAILABLE,
+        /** Try this node again. */
+        BUSY,
+        TOO_LARGE,
+        UNKNOWN_GROUP,
+        FORBIDDEN,
+        INVALID,
+        QUERY_FAILED
+    }
+
+    public static Reply of(int item, Status status, String text) {
+        return new Reply(item, status, text.getBytes(UTF_8));
+    }
+
+    public String text() {
+        return new String(payload, UTF_8);
+    }
+
+    public int checksum() {
+        CRC32C crc = new CRC32C();
+        crc.update(payload);
+        return (int) crc.getValue();
+    }
+
+    public static byte[] encode(List<Reply> replies) {
+        ByteBuffer out = ByteBuffer.allocate(replies.stream()
+                .mapToInt(reply -> HEADER_BYTES + reply.payload.length)
+                .sum());
+        for (Reply reply : replies) {
+            out.putShort((short) reply.item).put((byte) STATUSES.indexOf(reply.status));
+            out.putInt(reply.payload.length).put(reply.payload);
+        }
+        return out.array();
+    }
+}
