@@ -1,0 +1,273 @@
+package io.balsa.raft.testkit.conformance;
+
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.storage.SnapshotFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks a {@link DurableStateMachine} against its contract, without a node and with any test framework. With JUnit:
+ *
+ * <pre>{@code
+ * DatabaseConformance.checks().stream().map(check -> dynamicTest(check.name(), () -> check.run(subject, tempDir)))
+ * }</pre>
+ *
+ * <p>A crash is imitated by copying the files of the open database, between calls and while a restore reads its input. That
+ * shows what a killed process leaves there, but not a missing fsync or a crash inside {@code commit}.
+ */
+public final class DatabaseConformance {
+
+    private interface Body {
+        void run(DatabaseFixture<?> fixture) throws IOException;
+    }
+
+    /** One rule of the contract. Immutable. */
+    public static final class Check {
+
+        private final String name;
+        private final Body body;
+
+        private Check(String name, Body body) {
+            this.name = name;
+            this.body = body;
+        }
+
+        /** A hyphenated name that stays the same in later versions. */
+        public String name() {
+            return name;
+        }
+
+        /**
+         * Runs the check on the calling thread and closes the state machines it created.
+         *
+         * @param directory an existing directory, in which the check leaves its databases
+         * @throws AssertionError if the state machine breaks the rule or throws; the message begins with the check's name
+         */
+        public void run(DatabaseUnderTest<?> subject, Path directory) {
+            try (DatabaseFixture<?> fixture =
+                    new DatabaseFixture<>(subject, Files.createTempDirectory(directory, name))) {
+                body.run(fixture);
+            } catch (IOException | RuntimeException e) {
+                throw new AssertionError(name + ": " + e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private static final int MAX_RECORD_BYTES = 16 << 20;
+
+    private static final List<Check> CHECKS = List.of(
+            new Check("resumes-after-close", DatabaseConformance::resumesAfterClose),
+            new Check("stores-record-changes", DatabaseConformance::storesRecordChanges),
+            new Check("batch-sees-its-own-writes", DatabaseConformance::batchSeesItsOwnWrites),
+            new Check("close-discards-the-transaction", DatabaseConformance::closeDiscardsTheTransaction),
+            new Check("crash-leaves-whole-transactions", DatabaseConformance::crashLeavesWholeTransactions),
+            new Check("capture-is-point-in-time", DatabaseConformance::captureIsPointInTime),
+            new Check("restore-replaces-everything", DatabaseConformance::restoreReplacesEverything),
+            new Check("restore-is-crash-atomic", DatabaseConformance::restoreIsCrashAtomic),
+            new Check("restore-reports-read-errors", DatabaseConformance::restoreReportsReadErrors),
+            new Check("clear-is-complete-and-atomic", DatabaseConformance::clearIsCompleteAndAtomic),
+            new Check("linked-files-never-change", DatabaseConformance::linkedFilesNeverChange),
+            new Check("refuses-a-second-user", DatabaseConformance::refusesASecondUser));
+
+    private DatabaseConformance() {}
+
+    /** All checks. */
+    public static List<Check> checks() {
+        return CHECKS;
+    }
+
+    /**
+     * Runs all checks, as {@link Check#run} does.
+     *
+     * @throws AssertionError for the first that fails
+     */
+    public static void assertConforms(DatabaseUnderTest<?> subject, Path directory) {
+        CHECKS.forEach(check -> check.run(subject, directory));
+    }
+
+    private static void resumesAfterClose(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(2);
+        replica.reopen();
+        replica.advanceTo(3);
+        replica.reopen();
+    }
+
+    private static void storesRecordChanges(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(1);
+        byte[] largest = new byte[MAX_RECORD_BYTES];
+        largest[largest.length - 1] = -1;
+        replica.commit(new RecordChanges(false, List.of(), Map.of(0L, new byte[1], 7L, new byte[2], 8L, new byte[3])));
+        replica.commit(new RecordChanges(false, List.of(7L), Map.of(8L, new byte[] {-1}, Long.MAX_VALUE, largest)));
+        replica.reopen();
+    }
+
+    private static void batchSeesItsOwnWrites(DatabaseFixture<?> fixture) throws IOException {
+        var single = fixture.replicaAt(6);
+        var batched = fixture.replicaAt(0);
+        batched.applyNext();
+        batched.applyAll(4);
+        batched.applyNext();
+        batched.commitPosition();
+        Expect.equal(batched.results(), single.results(), "the results of one transaction per command");
+        Expect.equal(batched.state(), single.state(), "the state of one transaction per command");
+    }
+
+    private static void closeDiscardsTheTransaction(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(1);
+        replica.applyNext();
+        replica.reopen();
+    }
+
+    private static void crashLeavesWholeTransactions(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(1);
+        replica.reopen();
+        replica.applyAll(2);
+        replica.checkCrash();
+        replica.commitPosition();
+        replica.checkCrash();
+        replica.snapshot();
+        replica.applyNext();
+        replica.checkCrash();
+    }
+
+    private static void captureIsPointInTime(DatabaseFixture<?> fixture) throws IOException {
+        var source = fixture.replicaAt(1);
+        byte[] other = source.snapshot();
+        source.advanceTo(2);
+        Object captured = source.state();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (SnapshotWriter writer = source.capture()) {
+            source.advanceTo(3);
+            source.restore(other, 1);
+            source.applyAll(3);
+            writer.writeTo(bytes);
+        }
+        var target = fixture.replicaAt(0);
+        target.restore(bytes.toByteArray(), 2);
+        Expect.equal(target.state(), captured, "the state at the time of the capture");
+    }
+
+    private static void restoreReplacesEverything(DatabaseFixture<?> fixture) throws IOException {
+        var source = fixture.replicaAt(2);
+        var target = fixture.replicaAt(5);
+        target.restore(source.snapshot(), 2);
+        Expect.equal(target.state(), source.state(), "the snapshot's state");
+        source.advanceTo(3);
+        target.advanceTo(3);
+        target.reopen();
+        Expect.equal(target.state(), source.state(), "the same state after one more command");
+    }
+
+    private static void restoreIsCrashAtomic(DatabaseFixture<?> fixture) throws IOException {
+        byte[] snapshot = fixture.replicaAt(4).snapshot();
+        var target = fixture.replicaAt(2);
+        target.reopen();
+        target.machine().restore(new InterruptedInput(snapshot, target::checkCrash));
+        target.checkCrash();
+        target.commitRebuilt(4);
+        target.checkCrash();
+    }
+
+    private static void restoreReportsReadErrors(DatabaseFixture<?> fixture) throws IOException {
+        byte[] snapshot = fixture.replicaAt(4).snapshot();
+        var target = fixture.replicaAt(2);
+        try {
+            target.machine().restore(new InterruptedInput(snapshot, () -> {
+                throw new IOException("injected read error");
+            }));
+        } catch (IOException | RuntimeException expected) {
+            target.close();
+            target.checkCrash();
+            return;
+        }
+        throw Expect.seen("restore returned although its input failed.");
+    }
+
+    private static void clearIsCompleteAndAtomic(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(0);
+        Object initial = replica.state();
+        replica.advanceTo(2);
+        replica.reopen();
+        replica.machine().clear();
+        replica.checkCrash();
+        replica.commitRebuilt(0);
+        replica.reopen();
+        Expect.equal(replica.state(), initial, "the initial state");
+    }
+
+    private static void linkedFilesNeverChange(DatabaseFixture<?> fixture) throws IOException {
+        var source = fixture.replicaAt(2);
+        if (!(source.machine() instanceof FileSnapshots machine) || !machine.capturesFiles()) {
+            return;
+        }
+        LinkedSnapshot snapshot = new LinkedSnapshot(machine, fixture.newDirectory());
+        var target = fixture.replicaAt(1);
+        ((FileSnapshots) target.machine()).restore(snapshot.files());
+        target.commitRebuilt(2);
+        Expect.equal(target.state(), source.state(), "the snapshot's state");
+        source.advanceTo(4);
+        source.snapshot();
+        source.reopen();
+        target.advanceTo(4);
+        target.reopen();
+        snapshot.checkUnchanged();
+    }
+
+    private static void refusesASecondUser(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(1);
+        try (DurableStateMachine second = replica.secondMachine()) {
+            Expect.refusal(RuntimeException.class, "Opening a database in use", () -> second.open((key, value) -> {}));
+        }
+        replica.advanceTo(2);
+        replica.reopen();
+    }
+
+    /** Runs an action when half of the bytes have been read. */
+    private static final class InterruptedInput extends InputStream {
+
+        private final ByteBuffer bytes;
+        private final SnapshotFile.Progress action;
+
+        InterruptedInput(byte[] bytes, SnapshotFile.Progress action) {
+            this.bytes = ByteBuffer.wrap(bytes).limit(bytes.length / 2);
+            this.action = action;
+        }
+
+        @Override
+        public int read() throws IOException {
+            return hasMore() ? Byte.toUnsignedInt(bytes.get()) : -1;
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            if (length > 0 && !hasMore()) {
+                return -1;
+            }
+            int count = Math.min(length, bytes.remaining());
+            bytes.get(target, offset, count);
+            return count;
+        }
+
+        private boolean hasMore() throws IOException {
+            if (!bytes.hasRemaining() && bytes.limit() < bytes.capacity()) {
+                action.step();
+                bytes.limit(bytes.capacity());
+            }
+            return bytes.hasRemaining();
+        }
+    }
+}
