@@ -25,18 +25,30 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-transport-http</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <!-- No module-info.java, because rocksdbjni has no stable module name to require. -->
+              <Automatic-Module-Name>io.balsa.raft.rocksdb</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

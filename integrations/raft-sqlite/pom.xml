@@ -25,17 +25,12 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-transport-http</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,0 +1,111 @@
+package io.balsa.raft.rocksdb;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The adapter's directory: the database in {@code live}, checkpoints and staged restores in {@code scratch}, and a lock file that
+ * also marks the directory as the adapter's. Not thread-safe.
+ */
+final class RocksDirectory implements AutoCloseable {
+
+    // Closing a second channel to a lock file would release this process's lock.
+    private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+
+    private final Path root;
+    private final Path scratch;
+    private @Nullable Path claimed;
+    private @Nullable FileChannel lock;
+    private long scratchCount;
+
+    RocksDirectory(Path root) {
+        this.root = root;
+        this.scratch = root.resolve("scratch");
+    }
+
+    /** Takes the lock and deletes what a crash left. */
+    void lock() throws IOException {
+        if (!Files.isDirectory(root)) { // createDirectories refuses a symbolic link on older JDKs
+            Files.createDirectories(root);
+        }
+        Path marker = root.resolve("balsa-rocksdb.lock");
+        try (Stream<Path> files = Files.list(root)) {
+            if (files.anyMatch(file -> !file.endsWith("lost+found")) && !Files.exists(marker)) {
+                throw new IOException("the adapter did not create its files; use a new directory");
+            }
+        }
+        Path real = root.toRealPath();
+        if (!LOCKED.add(real)) {
+            throw new IOException("another node in this process uses it");
+        }
+        claimed = real;
+        lock = FileChannel.open(marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            throw new IOException("another process uses it");
+        }
+        sync();
+        delete(scratch);
+        Files.createDirectory(scratch);
+    }
+
+    Path live() {
+        return root.resolve("live");
+    }
+
+    Path nextScratchPath() {
+        return scratch.resolve(Long.toString(++scratchCount));
+    }
+
+    /** A crash leaves the old database, none, or the staged one. Both must be closed. */
+    void replaceLive(Path staged) throws IOException {
+        Path old = nextScratchPath();
+        Files.move(live(), old, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(staged, live(), StandardCopyOption.ATOMIC_MOVE);
+        sync();
+        delete(old);
+    }
+
+    private void sync() throws IOException {
+        if (File.separatorChar == '/') { // the JDK cannot sync a directory on Windows
+            try (FileChannel channel = FileChannel.open(root, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    static void delete(Path tree) throws IOException {
+        if (Files.exists(tree)) {
+            try (Stream<Path> paths = Files.walk(tree)) {
+                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(path);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (lock != null) {
+            lock.close();
+        }
+        if (claimed != null) {
+            LOCKED.remove(claimed);
+            claimed = null;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return root.toString();
+    }
+}

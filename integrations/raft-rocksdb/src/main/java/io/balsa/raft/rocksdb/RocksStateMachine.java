@@ -1,0 +1,175 @@
+package io.balsa.raft.rocksdb;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.SnapshotFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/**
+ * A durable state machine on RocksDB. The node opens and closes it.
+ *
+ * <p>The Raft log replaces RocksDB's write-ahead log: after a crash the database is at its last flush, and the node replays the
+ * rest. A snapshot is a checkpoint, for which commands wait while the memtables are flushed. Its table files are hard-linked if
+ * the node's storage is on the same file system.
+ *
+ * <p>Methods throw {@link IllegalStateException} for a database error, unless they declare {@link IOException}.
+ */
+public final class RocksStateMachine implements DurableStateMachine, FileSnapshots {
+
+    /** A read-only use of the database. */
+    @FunctionalInterface
+    public interface Query<T> {
+
+        /** Computes a result that does not refer to the view. */
+        T run(RocksView view) throws RocksDBException;
+    }
+
+    private final RocksDirectory directory;
+    private final RocksCommands commands;
+    private @Nullable OpenDatabase database;
+
+    /**
+     * Touches no file until the node starts.
+     *
+     * @param directory created if missing. One with files that this class did not create is refused
+     */
+    public RocksStateMachine(Path directory, RocksCommands commands) {
+        this.directory = new RocksDirectory(directory.toAbsolutePath());
+        this.commands = Objects.requireNonNull(commands, "commands");
+    }
+
+    /** Runs a query. Call it inside {@link RaftNode#read}; elsewhere it may see a stale state or part of a batch. */
+    public synchronized <T> T query(Query<T> query) {
+        try (ScopedBatch view = database().forReading()) {
+            return query.run(view);
+        } catch (RocksDBException e) {
+            throw failure("query", e);
+        }
+    }
+
+    @Override
+    public synchronized void open(RecordSink stored) {
+        try {
+            directory.lock();
+            database = new OpenDatabase(directory.live(), commands);
+            database.reportRecords(stored);
+        } catch (IOException | RocksDBException e) {
+            throw failure("open", e);
+        }
+    }
+
+    @Override
+    public synchronized byte[] apply(Command command) {
+        try (ScopedBatch batch = database().forWriting()) {
+            return commands.apply(batch, command);
+        } catch (RocksDBException e) {
+            throw failure("apply a command to", e);
+        }
+    }
+
+    @Override
+    public synchronized void levelChanged(int from, int to) {
+        try (ScopedBatch batch = database().forWriting()) {
+            commands.levelChanged(batch, from, to);
+        } catch (RocksDBException e) {
+            throw failure("change the level of", e);
+        }
+    }
+
+    @Override
+    public synchronized void commit(RecordChanges changes) {
+        try {
+            database().commit(changes);
+        } catch (RocksDBException e) {
+            throw failure("commit to", e);
+        }
+    }
+
+    @Override
+    public synchronized FileCapture capture() throws IOException {
+        Path checkpoint = directory.nextScratchPath();
+        try {
+            database().checkpoint(checkpoint);
+        } catch (RocksDBException e) {
+            throw new IOException(describe("checkpoint", e), e);
+        }
+        return new RocksCapture(checkpoint);
+    }
+
+    @Override
+    public synchronized void restore(SnapshotFiles files) throws IOException {
+        if (!files.names().contains("CURRENT")) {
+            throw new IOException("not a snapshot of a RocksStateMachine: it holds " + files.names());
+        }
+        Path staged = directory.nextScratchPath();
+        try {
+            files.writeTo(staged, RocksCapture::isImmutable);
+            try (OpenDatabase copy = new OpenDatabase(staged, commands)) {
+                copy.commit(new RecordChanges(true, List.of(), Map.of()));
+            }
+            replaceWith(staged);
+        } catch (RocksDBException e) {
+            throw new IOException(describe("restore", e), e);
+        } finally {
+            RocksDirectory.delete(staged);
+        }
+    }
+
+    @Override
+    public synchronized void clear() {
+        try {
+            replaceWith(Files.createDirectory(directory.nextScratchPath()));
+        } catch (IOException | RocksDBException e) {
+            throw failure("clear", e);
+        }
+    }
+
+    private void replaceWith(Path staged) throws IOException, RocksDBException {
+        closeDatabase();
+        directory.replaceLive(staged);
+        database = new OpenDatabase(directory.live(), commands);
+    }
+
+    @Override
+    public synchronized void close() {
+        try (directory) {
+            closeDatabase();
+        } catch (IOException e) {
+            throw failure("close", e);
+        }
+    }
+
+    private void closeDatabase() {
+        if (database != null) {
+            database.close();
+            database = null;
+        }
+    }
+
+    private OpenDatabase database() throws RocksDBException {
+        if (database == null) {
+            throw new RocksDBException("it is open only while its node runs");
+        }
+        return database;
+    }
+
+    private IllegalStateException failure(String action, Exception cause) {
+        return new IllegalStateException(describe(action, cause), cause);
+    }
+
+    private String describe(String action, Exception cause) {
+        return "cannot " + action + " RocksDB database " + directory + ": " + cause;
+    }
+}

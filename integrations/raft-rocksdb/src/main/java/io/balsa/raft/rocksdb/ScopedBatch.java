@@ -1,0 +1,85 @@
+package io.balsa.raft.rocksdb;
+
+import java.util.Optional;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatchWithIndex;
+
+/** One call's access to the batch. It rejects the misuse that would crash the JVM in native code. */
+final class ScopedBatch implements RocksBatch, AutoCloseable {
+
+    enum Access {
+        NONE,
+        READ,
+        WRITE
+    }
+
+    private final Thread owner = Thread.currentThread();
+    private final RocksDB db;
+    private final WriteBatchWithIndex batch;
+    private final ReadOptions readOptions;
+    private Access access;
+
+    ScopedBatch(RocksDB db, WriteBatchWithIndex batch, ReadOptions readOptions, Access access) {
+        this.db = db;
+        this.batch = batch;
+        this.readOptions = readOptions;
+        this.access = access;
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) throws RocksDBException {
+        requireReadable();
+        return Optional.ofNullable(batch.getFromBatchAndDB(db, readOptions, key));
+    }
+
+    @Override
+    public void scan(byte[] first, Visitor visitor) throws RocksDBException {
+        requireReadable();
+        Access before = access;
+        access = Access.READ; // a write to the batch can invalidate its iterators
+        try (RocksIterator base = db.newIterator(readOptions);
+                RocksIterator iterator = batch.newIteratorWithBase(base)) {
+            iterator.seek(first);
+            while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
+                iterator.next();
+            }
+            iterator.status();
+        } finally {
+            access = before;
+        }
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) throws RocksDBException {
+        requireWritable();
+        batch.put(key, value);
+    }
+
+    @Override
+    public void delete(byte[] key) throws RocksDBException {
+        requireWritable();
+        batch.delete(key);
+    }
+
+    private void requireWritable() {
+        requireReadable();
+        if (access != Access.WRITE) {
+            throw new IllegalStateException("cannot write during a scan or a query");
+        }
+    }
+
+    private void requireReadable() {
+        if (!owner.equals(Thread.currentThread()) || access == Access.NONE) {
+            throw new IllegalStateException(
+                    "a batch or view is valid only during the call that receives it, on that thread");
+        }
+    }
+
+    @Override
+    public void close() {
+        access = Access.NONE;
+    }
+}

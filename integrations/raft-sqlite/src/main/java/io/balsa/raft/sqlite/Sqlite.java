@@ -1,0 +1,51 @@
+package io.balsa.raft.sqlite;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteErrorCode;
+
+/** The driver calls that the adapter's classes share. */
+final class Sqlite {
+
+    private static final int BUSY_WAIT_MILLIS = 100;
+    private static final int BUSY_RETRIES = 100;
+    private static final int ALL_PAGES = -1;
+
+    private Sqlite() {}
+
+    /** Connects by URI, because the driver would take a question mark in a plain path for the start of options. */
+    static SQLiteConnection connect(Path file) throws SQLException {
+        return (SQLiteConnection) new SQLiteConfig().createConnection("jdbc:sqlite:" + file.toUri());
+    }
+
+    static SQLiteConnection connectInMemory() throws SQLException {
+        return (SQLiteConnection) new SQLiteConfig().createConnection("jdbc:sqlite::memory:");
+    }
+
+    static void execute(Connection db, String sql) throws SQLException {
+        try (Statement statement = db.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    static boolean hasRow(Connection db, String sql) throws SQLException {
+        try (Statement statement = db.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            return rows.next();
+        }
+    }
+
+    /** Overwrites the target in one transaction. It copies pages, so row ids survive, which VACUUM does not promise. */
+    static void backUp(SQLiteConnection source, Path target) throws SQLException {
+        int code =
+                source.getDatabase().backup("main", target.toString(), null, BUSY_WAIT_MILLIS, BUSY_RETRIES, ALL_PAGES);
+        if (code != SQLiteErrorCode.SQLITE_OK.code) {
+            throw new SQLException("cannot write " + target + ": " + SQLiteErrorCode.getErrorCode(code));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.storage.SnapshotFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.sqlite.SQLiteConnection;
+
+/** A read transaction that pins the committed state until the snapshot thread has copied it. */
+final class SqliteCapture implements FileCapture {
+
+    static final String NAME = "state.sqlite";
+
+    private final SQLiteConnection reader;
+    private final Path directory;
+
+    SqliteCapture(Path database, Path directory) throws SQLException {
+        this.directory = directory;
+        reader = Sqlite.connect(database);
+        try {
+            reader.setAutoCommit(false);
+            Sqlite.execute(reader, "SELECT 1 FROM balsa_records LIMIT 1"); // BEGIN alone pins nothing
+        } catch (SQLException e) {
+            reader.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public List<SnapshotFile> files() throws IOException {
+        Path copy = Files.createDirectory(directory).resolve(NAME);
+        try (reader) { // the write-ahead log grows while it is open
+            Sqlite.backUp(reader, copy);
+        } catch (SQLException e) {
+            throw new IOException("cannot copy the SQLite database: " + e.getMessage(), e);
+        }
+        return List.of(SnapshotFile.immutable(copy));
+    }
+
+    @Override
+    public void close() {
+        try (reader) {
+            ScratchDirectory.delete(directory);
+        } catch (IOException | SQLException e) {
+            throw new IllegalStateException("cannot release the capture in " + directory + ": " + e, e);
+        }
+    }
+}
