@@ -30,6 +30,10 @@ final class MemorySnapshots {
                 : Optional.of(committed.lastEntry().getValue().info);
     }
 
+    synchronized void clear() {
+        committed.clear();
+    }
+
     synchronized boolean has(LogPosition last) {
         return committed.containsKey(last);
     }

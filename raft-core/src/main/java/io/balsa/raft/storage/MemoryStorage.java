@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +28,14 @@ public final class MemoryStorage implements Storage {
 
     private final MemorySnapshots snapshots = new MemorySnapshots();
     private final List<Consumer<MemoryLog>> unsynced = new ArrayList<>();
-    private final MemoryLog synced = new MemoryLog();
+    private MemoryLog synced = new MemoryLog();
     private MemoryLog written = new MemoryLog();
     private HardState writtenHardState = HardState.INITIAL;
     private HardState syncedHardState = HardState.INITIAL;
     private @Nullable NodeIdentity owner;
     private @Nullable Membership founding;
+    private OptionalLong discardedStore = OptionalLong.empty();
+    private LogPosition promised = LogPosition.ZERO;
     private boolean isOpen;
 
     /** Creates an empty store. The first {@link #open} sets its owner. */
@@ -58,6 +61,13 @@ public final class MemoryStorage implements Storage {
         isOpen = true;
         snapshots.newest().ifPresent(this::finishInstalling);
         sync();
+        if (written.last().isAtLeastAsUpToDateAs(promised)) {
+            promised = LogPosition.ZERO;
+        }
+        if (discardedStore.equals(OptionalLong.of(keptOwner.storeId()))) {
+            snapshots.newest().ifPresent(newest -> discard(newest, keptOwner));
+        }
+        discardedStore = OptionalLong.empty();
         return new StoredState(
                 keptOwner,
                 keptFounding,
@@ -66,7 +76,30 @@ public final class MemoryStorage implements Storage {
                 written.last(),
                 written.termStarts(),
                 written.memberships(),
-                snapshots.newest());
+                snapshots.newest(),
+                lastPromised());
+    }
+
+    @Override
+    public synchronized void discardOnOpen(long storeId) {
+        discardedStore = OptionalLong.of(storeId);
+    }
+
+    private void discard(SnapshotInfo newest, NodeIdentity self) {
+        List<LogEntry> logged = written.memberships();
+        Membership membership = logged.isEmpty()
+                ? newest.membership()
+                : Membership.decode(logged.get(logged.size() - 1).data());
+        if (!membership.voters().stream().allMatch(self.node()::equals)) {
+            promised = lastPromised();
+            written = new MemoryLog();
+            synced = new MemoryLog();
+            snapshots.clear();
+        }
+    }
+
+    private LogPosition lastPromised() {
+        return promised.equals(LogPosition.ZERO) ? written.last() : promised;
     }
 
     private void finishInstalling(SnapshotInfo newest) {

@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -44,9 +45,7 @@ final class Examination {
     Found examine(boolean wholeSnapshots, StoreInspection.Progress progress) throws IOException {
         List<String> files = disk.list();
         long logBytes = sizeOf(files.stream().filter(FileNames::isSegment).toList());
-        long snapshotBytes = wholeSnapshots
-                ? sizeOf(files.stream().filter(FileNames::isSnapshot).toList())
-                : 0;
+        long snapshotBytes = wholeSnapshots ? snapshotBytes(files) : 0;
         count(progress, logBytes + snapshotBytes);
         readHardState(files);
         LogRecovery recovery = new LogRecovery(
@@ -79,6 +78,18 @@ final class Examination {
             read[0] += bytes;
             progress.read(Math.min(read[0], total), total); // some bytes are read twice
         });
+    }
+
+    private long snapshotBytes(List<String> files) throws IOException {
+        List<String> snapshots = files.stream().filter(FileNames::isSnapshot).toList();
+        long bytes = sizeOf(snapshots);
+        for (String name : snapshots) {
+            bytes += new FilePool(disk)
+                    .entriesOf(name).stream()
+                            .mapToLong(FileManifest.Entry::length)
+                            .sum();
+        }
+        return bytes;
     }
 
     private long sizeOf(List<String> files) throws IOException {
@@ -153,13 +164,16 @@ final class Examination {
 
     private StoreReport.Snapshot readSnapshot(String name, boolean whole) throws IOException {
         Optional<SnapshotInfo> info = Optional.empty();
-        try (SnapshotReader snapshot = SnapshotReader.open(disk, name, owner())) {
+        try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, owner())) {
             if (whole) {
                 snapshot.verify();
             }
             info = Optional.of(snapshot.info());
             newest = newest.or(() -> Optional.of(snapshot.info()));
         } catch (CorruptionException e) {
+            if (inUse && !disk.list().contains(name)) {
+                throw new IOException(name + " was deleted during the read", e);
+            }
             damagedSnapshots.add(e);
             if (newest.isEmpty()) {
                 newerDamaged.add(e);

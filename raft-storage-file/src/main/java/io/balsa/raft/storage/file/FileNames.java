@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.LogPosition;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,6 +31,16 @@ final class FileNames {
     /** The snapshot of our own that is being taken. */
     static final String OWN_SNAPSHOT = "snapshot" + NEW;
 
+    /** The file that a local snapshot is adding to the {@link FilePool}. */
+    static final String OWN_CONTENT = "file" + NEW;
+
+    /** The ending of a pool file that was found corrupt. */
+    static final String CORRUPT = ".corrupt";
+
+    /** Makes the next start verify the whole snapshot, even if the state machine does not need it. */
+    static final String VERIFY = "verify" + NEW;
+
+    private static final Pattern CONTENT = Pattern.compile("file-[0-9a-f]{64}\\.dat");
     private static final HexFormat HEX = HexFormat.of();
     private static final Pattern SEGMENT = Pattern.compile("log-[0-9a-f]{16}\\.seg");
     private static final int BASE_AT = "log-".length();
@@ -70,6 +81,24 @@ final class FileNames {
                 Long.parseLong(snapshot, TERM_AT, TERM_AT + BASE_DIGITS, 16));
     }
 
+    /** The pool file with this content. */
+    static String content(FileManifest.Entry entry) {
+        return "file-" + entry.sha256() + ".dat";
+    }
+
+    static boolean isContent(String name) {
+        return CONTENT.matcher(name).matches();
+    }
+
+    static boolean isCorruptContent(String name) {
+        return name.endsWith(CORRUPT) && isContent(without(CORRUPT, name));
+    }
+
+    /** Whether the file is a complete or partial pool file. */
+    static boolean isPooled(String name) {
+        return name.equals(OWN_CONTENT) || isContent(name.endsWith(PART) ? without(PART, name) : name);
+    }
+
     /** Whether the file is a snapshot that is being received. */
     static boolean isPart(String name) {
         return name.endsWith(PART) && isSnapshot(without(PART, name));
@@ -77,7 +106,7 @@ final class FileNames {
 
     /** Whether the file is one of ours that was never finished, and never will be. */
     static boolean isUnfinished(String name) {
-        return List.of(OWN_SNAPSHOT, RESERVE).contains(name)
+        return List.of(OWN_SNAPSHOT, OWN_CONTENT, VERIFY, RESERVE).contains(name)
                 || (name.endsWith(NEW) && (isStored(without(NEW, name)) || isSetAside(without(NEW, name))));
     }
 

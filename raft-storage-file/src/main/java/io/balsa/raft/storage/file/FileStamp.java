@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * <pre>
  *   0  u32  magic
  *   4  u32  CRC32C of everything that follows, to the end of the block
- *   8  u32  format version, 1
+ *   8  u32  format version: 1, or 2 in a file set and in the identity of a store that may hold one
  *  12  u32  length of the cluster's name
  *  16  u64  node id
  *  24  u64  store id
@@ -25,6 +25,7 @@ final class FileStamp {
 
     static final int BYTES = 96;
     static final int FORMAT = 1;
+    static final int FILE_SET_FORMAT = 2;
 
     static final int IDENTITY_MAGIC = 0x42414c49; // "BALI"
     static final int HARD_STATE_MAGIC = 0x42414c48; // "BALH"
@@ -44,9 +45,13 @@ final class FileStamp {
 
     /** A block of {@code size} zeros with a stamp, positioned after it; {@link #seal} it when it is filled in. */
     static ByteBuffer begin(int magic, int size, NodeIdentity identity) {
+        return begin(magic, size, identity, FORMAT);
+    }
+
+    static ByteBuffer begin(int magic, int size, NodeIdentity identity, int format) {
         byte[] name = identity.cluster().getBytes(StandardCharsets.US_ASCII);
         ByteBuffer block = ByteBuffer.allocate(size);
-        block.putInt(0, magic).putInt(FORMAT_AT, FORMAT).putInt(NAME_LENGTH_AT, name.length);
+        block.putInt(0, magic).putInt(FORMAT_AT, format).putInt(NAME_LENGTH_AT, name.length);
         block.putLong(NODE_AT, identity.node().value()).putLong(STORE_AT, identity.storeId());
         block.put(NAME_AT, name);
         return block.position(BYTES);
@@ -61,6 +66,11 @@ final class FileStamp {
     /** Whether the block, from 0 to its limit, is of this kind and undamaged; its format may be any. */
     static boolean isSound(ByteBuffer block, int magic) {
         return block.limit() >= BYTES && block.getInt(0) == magic && block.getInt(CRC_AT) == crcOf(block);
+    }
+
+    /** Whether a sound identity or snapshot header has a format that this release reads. */
+    static boolean isSupported(ByteBuffer block) {
+        return formatOf(block) == FORMAT || formatOf(block) == FILE_SET_FORMAT;
     }
 
     /** The format of a sound block. */

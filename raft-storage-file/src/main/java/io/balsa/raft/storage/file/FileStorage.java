@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * a {@link StorageFullException} means that nothing was written. Term and vote are overwritten in place and need no
  * space.
  *
- * <p>{@link #open} verifies the whole newest snapshot, and every snapshot read verifies its blocks. If the newest is
+ * <p>{@link #open} verifies the whole newest snapshot unless that is {@linkplain #deferSnapshotVerification deferred},
+ * and every snapshot read verifies its blocks. If the newest is
  * corrupt, an older one is used, provided that the log has all later entries; {@link #recovery} reports this.
  */
 public final class FileStorage implements Storage {
@@ -55,6 +57,7 @@ public final class FileStorage implements Storage {
 
     private final Disk disk;
     private final Settings settings;
+    private StoreOpening.Request request = new StoreOpening.Request(0, OptionalLong.empty());
     private volatile @Nullable OpenStore store;
     private volatile @Nullable Recovery recovery;
     private volatile @Nullable Throwable failure;
@@ -91,13 +94,23 @@ public final class FileStorage implements Storage {
             throw new IllegalStateException("a FileStorage can be opened only once; create a new one");
         }
         try {
-            OpenStore opened = StoreOpening.open(new NamingDisk(disk), settings, identity, founding);
+            OpenStore opened = StoreOpening.open(new NamingDisk(disk), settings, request, identity, founding);
             recovery = opened.recovery();
             store = opened;
             return opened.state();
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be opened: " + reasonOf(e), e);
         }
+    }
+
+    @Override
+    public void deferSnapshotVerification(long appliedIndex) {
+        request = new StoreOpening.Request(appliedIndex, request.discardedStore());
+    }
+
+    @Override
+    public void discardOnOpen(long storeId) {
+        request = new StoreOpening.Request(request.resumeIndex(), OptionalLong.of(storeId));
     }
 
     /** The recovery report: empty until {@link #open} returns, and kept after {@link #close}. Thread-safe. */

@@ -8,19 +8,39 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * The file that makes a directory a store: whose it is, and the membership that the cluster began with. It is written once
- * and never changes. After the {@linkplain FileStamp stamp} come the length of the membership (u32) and {@link
+ * The file that makes a directory a store: whose it is, and the membership that the cluster began with. Only its format
+ * ever changes. After the {@linkplain FileStamp stamp} come the length of the membership (u32) and {@link
  * Membership#encode its encoding}.
  */
-record IdentityFile(NodeIdentity identity, Membership founding) {
+record IdentityFile(NodeIdentity identity, Membership founding, int format) {
 
     // Far more than the largest membership needs; a bound, so that a damaged directory cannot exhaust the memory.
     private static final int MAX_BYTES = 128 * 1024 * 1024;
 
+    IdentityFile(NodeIdentity identity, Membership founding) {
+        this(identity, founding, FileStamp.FORMAT);
+    }
+
+    IdentityFile withFileSets() {
+        return new IdentityFile(identity, founding, FileStamp.FILE_SET_FORMAT);
+    }
+
+    /** Raises the stored format atomically; durable once the directory is synced. */
+    void upgrade(Disk disk) throws IOException {
+        if (format == FileStamp.FILE_SET_FORMAT) {
+            return;
+        }
+        if (disk.list().contains(FileNames.IDENTITY + FileNames.NEW)) {
+            disk.delete(FileNames.IDENTITY + FileNames.NEW);
+        }
+        NewFile.prepare(disk, FileNames.IDENTITY, withFileSets().encode(), 0).close();
+        NewFile.publish(disk, FileNames.IDENTITY);
+    }
+
     ByteBuffer encode() {
         byte[] membership = founding.encode();
         ByteBuffer block = FileStamp.begin(
-                FileStamp.IDENTITY_MAGIC, FileStamp.BYTES + Integer.BYTES + membership.length, identity);
+                FileStamp.IDENTITY_MAGIC, FileStamp.BYTES + Integer.BYTES + membership.length, identity, format);
         return FileStamp.seal(block.putInt(membership.length).put(membership));
     }
 
@@ -33,9 +53,10 @@ record IdentityFile(NodeIdentity identity, Membership founding) {
         if (!FileStamp.isSound(block, FileStamp.IDENTITY_MAGIC)) {
             throw damaged(disk, "not an identity file, or checksum mismatch");
         }
-        if (FileStamp.formatOf(block) != FileStamp.FORMAT) {
+        if (!FileStamp.isSupported(block)) {
             throw new StorageException("the store in " + disk + " has format " + FileStamp.formatOf(block)
-                    + ", but this version of Balsa supports only format " + FileStamp.FORMAT
+                    + ", but this version of Balsa supports only format " + FileStamp.FORMAT + " or "
+                    + FileStamp.FILE_SET_FORMAT
                     + "; start it with the version that wrote the store");
         }
         try {
@@ -45,7 +66,7 @@ record IdentityFile(NodeIdentity identity, Membership founding) {
             }
             byte[] membership = new byte[block.remaining()];
             block.get(membership);
-            return new IdentityFile(identity, Membership.decode(membership));
+            return new IdentityFile(identity, Membership.decode(membership), FileStamp.formatOf(block));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             throw damaged(disk, "the contents cannot be decoded (" + e.getMessage() + ")");
         }

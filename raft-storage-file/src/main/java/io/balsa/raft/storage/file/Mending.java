@@ -84,6 +84,28 @@ final class Mending {
         return List.copyOf(setAside);
     }
 
+    /**
+     * Sets the intact log and all snapshots aside, unless no other voter could replace them. The newest snapshot goes last, so
+     * that an interrupted call can be repeated.
+     *
+     * @return what was set aside
+     */
+    List<String> discard(LogSummary log, SnapshotInfo newest) throws IOException {
+        if (isAlone(log, Optional.of(newest))) {
+            return List.of();
+        }
+        LogPosition last = log.last().isAtLeastAsUpToDateAs(newest.last()) ? log.last() : newest.last();
+        MendingFile file = new MendingFile(promised(last), true);
+        file.write(disk, owner());
+        beginAnew(LogPosition.ZERO);
+        for (String name :
+                disk.list().stream().filter(FileNames::isSnapshot).sorted().toList()) {
+            moveAside(List.of(name));
+        }
+        finish(file);
+        return List.copyOf(setAside);
+    }
+
     /** Is told that a log which was being cut when the server crashed is in order, and is going to be written to. */
     void finishEarlier() throws IOException {
         if (earlier.isPresent() && earlier.get().begun()) {

@@ -3,6 +3,7 @@ package io.balsa.raft.storage.file;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Scrub;
+import io.balsa.raft.storage.SnapshotSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ final class Scrubber implements Closeable {
     private long base;
     private long next; // global offset of the next record in it
     private int chain;
-    private @Nullable SnapshotReader snapshot; // that is being read
+    private @Nullable SnapshotSource snapshot; // that is being read
     private long position;
     private boolean snapshotRead; // in this round, or is being read
     private Optional<Found> found = Optional.empty();
@@ -111,7 +112,7 @@ final class Scrubber implements Closeable {
 
     private long open(LogPosition last) throws IOException {
         try {
-            snapshot = SnapshotReader.open(disk, FileNames.snapshot(last), identity);
+            snapshot = snapshots.open(last).orElse(null);
             return SegmentHeader.BYTES;
         } catch (CorruptionException e) {
             found = Optional.of(new Found(e, 0, Optional.of(last)));
@@ -180,7 +181,7 @@ final class Scrubber implements Closeable {
     }
 
     private long readSnapshot() {
-        SnapshotReader reader = snapshot;
+        SnapshotSource reader = snapshot;
         if (reader == null) {
             return 0;
         }
@@ -203,7 +204,7 @@ final class Scrubber implements Closeable {
     @Override
     public void close() throws IOException {
         endSegment();
-        SnapshotReader reader = snapshot;
+        SnapshotSource reader = snapshot;
         snapshot = null;
         if (reader != null) {
             reader.close();

@@ -21,12 +21,14 @@ final class Seeding {
     private final NodeIdentity identity;
     private final SnapshotInfo snapshot;
     private final String file;
+    private final FilePool pool;
 
     Seeding(Disk disk, NodeIdentity identity, SnapshotInfo snapshot) {
         this.disk = disk;
         this.identity = identity;
         this.snapshot = snapshot;
         this.file = FileNames.snapshot(snapshot.last()) + FileNames.NEW;
+        this.pool = new FilePool(disk);
     }
 
     void seed(InputStream contents) throws IOException {
@@ -37,9 +39,10 @@ final class Seeding {
             StoreOpening.deleteUnfinished(disk);
             prepareSnapshot(contents);
             HardState hardState = new HardState(snapshot.last().term(), Optional.empty());
+            IdentityFile owner = new IdentityFile(identity, snapshot.membership());
             new Founding(disk)
                     .found(
-                            new IdentityFile(identity, snapshot.membership()),
+                            pool.isUsed() ? owner.withFileSets() : owner,
                             new Founding.Beginning(hardState, snapshot.last()),
                             FileStorage.DEFAULT_SEGMENT_BYTES);
         } finally {
@@ -58,27 +61,38 @@ final class Seeding {
 
     private void prepareSnapshot(InputStream contents) throws IOException {
         boolean whole = false;
-        try (SnapshotWriter writer = SnapshotWriter.create(disk, file, new SnapshotHeader(identity, snapshot))) {
+        String problem = "truncated or checksum mismatch";
+        SnapshotHeader header = new SnapshotHeader(identity, snapshot);
+        try (DraftWriter writer =
+                new IncomingSnapshot(disk, pool, file, header, SnapshotWriter.create(disk, file, header))) {
             copy(contents, writer);
-            whole = writer.info().equals(snapshot);
+            whole = writer.isComplete();
             if (whole) {
                 writer.finish();
             }
+        } catch (DamagedSnapshotException e) {
+            problem = String.valueOf(e.getMessage());
         }
         if (!whole) {
             disk.delete(file);
+            pool.collect(disk.list(), 0);
             throw new DamagedSnapshotException(
-                    "the contents do not match the " + snapshot + ": truncated or checksum mismatch; export it again");
+                    "the contents do not match the " + snapshot + ": " + problem + "; export it again");
         }
     }
 
     /** No more than is announced: what follows is none of our business. */
-    private void copy(InputStream contents, SnapshotWriter writer) throws IOException {
+    private void copy(InputStream contents, DraftWriter writer) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
-        int length = 0;
-        while (length >= 0 && writer.position() < snapshot.sizeBytes()) {
-            length = contents.read(piece, 0, (int) Math.min(PIECE_BYTES, snapshot.sizeBytes() - writer.position()));
-            writer.write(ByteBuffer.wrap(piece, 0, Math.max(0, length)));
+        long read = 0;
+        while (read < snapshot.sizeBytes() && read <= writer.position()) {
+            int length = contents.read(piece, 0, (int) Math.min(PIECE_BYTES, snapshot.sizeBytes() - read));
+            if (length < 0) {
+                return;
+            }
+            int skipped = (int) Math.min(length, writer.position() - read); // repeats an earlier file
+            writer.write(ByteBuffer.wrap(piece, skipped, length - skipped));
+            read += length;
         }
     }
 }

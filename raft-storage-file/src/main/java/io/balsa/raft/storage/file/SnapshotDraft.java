@@ -1,11 +1,14 @@
 package io.balsa.raft.storage.file;
 
 import io.balsa.raft.storage.DamagedSnapshotException;
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 
 /** A snapshot that is being made, in a file aside. What cannot be written is deleted, for its room may be needed. */
 final class SnapshotDraft implements SnapshotSink {
@@ -14,7 +17,8 @@ final class SnapshotDraft implements SnapshotSink {
     private final String file;
     private final SnapshotInfo expected;
     private final boolean received;
-    private final SnapshotWriter writer;
+    private final DraftWriter writer;
+    private Optional<SnapshotInfo> fileSet = Optional.empty();
     private boolean open = true;
 
     /**
@@ -22,7 +26,7 @@ final class SnapshotDraft implements SnapshotSink {
      *
      * @param expected what it must become if it is {@code received}; else all but its size and its checksum
      */
-    SnapshotDraft(Snapshots snapshots, String file, SnapshotInfo expected, boolean received, SnapshotWriter writer) {
+    SnapshotDraft(Snapshots snapshots, String file, SnapshotInfo expected, boolean received, DraftWriter writer) {
         this.snapshots = snapshots;
         this.file = file;
         this.expected = expected;
@@ -32,17 +36,38 @@ final class SnapshotDraft implements SnapshotSink {
 
     @Override
     public long position() {
-        return writer.position();
+        return fileSet.map(SnapshotInfo::sizeBytes).orElseGet(writer::position);
     }
 
     @Override
     public void write(ByteBuffer bytes) {
         requireOpen();
+        if (fileSet.isPresent()) {
+            throw new IllegalStateException("nothing can follow the files of a snapshot");
+        }
         if (received && writer.position() + bytes.remaining() > expected.sizeBytes()) {
             throw damaged("more bytes arrived than announced");
         }
         try {
             writer.write(bytes);
+        } catch (DamagedSnapshotException e) {
+            throw damaged(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress) {
+        requireOpen();
+        if (received || position() > 0) {
+            throw new IllegalStateException("files must be the whole content of a local snapshot");
+        }
+        try {
+            fileSet = Optional.of(snapshots.writeFiles(file, expected, files, () -> {
+                progress.step();
+                snapshots.requireOpen();
+            }));
         } catch (IOException e) {
             throw failed(e);
         }
@@ -51,11 +76,11 @@ final class SnapshotDraft implements SnapshotSink {
     @Override
     public SnapshotInfo commit() {
         requireOpen();
-        if (received && !writer.info().equals(expected)) {
+        if (received && !writer.isComplete()) {
             throw damaged("size or checksum mismatch");
         }
         try {
-            SnapshotInfo info = writer.finish();
+            SnapshotInfo info = fileSet.isPresent() ? fileSet.get() : writer.finish();
             writer.close();
             snapshots.publish(file, info);
             end();

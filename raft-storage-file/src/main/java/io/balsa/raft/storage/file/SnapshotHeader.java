@@ -22,12 +22,12 @@ import java.util.Optional;
  * 136       the membership, then zeros up to a multiple of 512
  * </pre>
  *
- * <p>The {@linkplain SnapshotBlock blocks} follow.
+ * <p>The {@linkplain SnapshotBlock blocks} follow or, in format 2, a {@linkplain ManifestFile manifest}.
  *
  * @param identity whose snapshot it is
  * @param info what it stands for
  */
-record SnapshotHeader(NodeIdentity identity, SnapshotInfo info) {
+record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
 
     private static final int UNIT_BYTES = 512;
     private static final int MEMBERSHIP_LENGTH_AT = 132;
@@ -36,9 +36,21 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info) {
     // Far more than the largest membership needs; a bound, so that a damaged file cannot exhaust the memory.
     private static final int MAX_MEMBERSHIP_BYTES = 16 * 1024 * 1024;
 
+    SnapshotHeader(NodeIdentity identity, SnapshotInfo info) {
+        this(identity, info, FileStamp.FORMAT);
+    }
+
+    SnapshotHeader asFileSet() {
+        return new SnapshotHeader(identity, info, FileStamp.FILE_SET_FORMAT);
+    }
+
+    boolean isFileSet() {
+        return format == FileStamp.FILE_SET_FORMAT;
+    }
+
     ByteBuffer encode() {
         byte[] membership = info.membership().encode();
-        ByteBuffer block = FileStamp.begin(FileStamp.SNAPSHOT_MAGIC, bytesFor(membership.length), identity);
+        ByteBuffer block = FileStamp.begin(FileStamp.SNAPSHOT_MAGIC, bytesFor(membership.length), identity, format);
         block.putLong(info.last().index()).putLong(info.last().term()).putLong(info.membershipIndex());
         block.putLong(info.sizeBytes()).putInt(info.checksum());
         return FileStamp.seal(block.putInt(membership.length).put(membership));
@@ -68,7 +80,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info) {
     }
 
     private static Optional<SnapshotHeader> decode(ByteBuffer block) {
-        if (!FileStamp.isSound(block, FileStamp.SNAPSHOT_MAGIC) || FileStamp.formatOf(block) != FileStamp.FORMAT) {
+        if (!FileStamp.isSound(block, FileStamp.SNAPSHOT_MAGIC) || !FileStamp.isSupported(block)) {
             return Optional.empty();
         }
         try {
@@ -81,7 +93,8 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info) {
             block.get(membership);
             return Optional.of(new SnapshotHeader(
                     identity,
-                    new SnapshotInfo(last, membershipIndex, Membership.decode(membership), sizeBytes, checksum)));
+                    new SnapshotInfo(last, membershipIndex, Membership.decode(membership), sizeBytes, checksum),
+                    FileStamp.formatOf(block)));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             return Optional.empty();
         }

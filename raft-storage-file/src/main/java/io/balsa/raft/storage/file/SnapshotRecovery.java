@@ -14,6 +14,9 @@ import java.util.Optional;
  */
 final class SnapshotRecovery {
 
+    /** How much of a snapshot is verified in any case: every start reads the library's sections at its beginning. */
+    static final int PREFIX_BYTES = 256 * 1024;
+
     private final Disk disk;
     private final NodeIdentity identity;
     private final List<LogPosition> published = new ArrayList<>(); // newest first, without the damaged ones
@@ -21,6 +24,8 @@ final class SnapshotRecovery {
     private final List<CorruptionException> damaged = new ArrayList<>();
     private Optional<SnapshotInfo> newest = Optional.empty();
     private Optional<LogPosition> part = Optional.empty();
+    private final List<String> damagedSnapshots = new ArrayList<>();
+    private boolean hasPooledFiles;
     private int deleted;
 
     SnapshotRecovery(Disk disk, NodeIdentity identity) {
@@ -30,6 +35,13 @@ final class SnapshotRecovery {
 
     /** Finds out which snapshots are there, and which of them is sound. Changes nothing. */
     void find(List<String> files) throws IOException {
+        find(files, 0);
+    }
+
+    /** The same, but leaves most of a snapshot at or below {@code resumeIndex} to the scrubber, unless there is cause for doubt. */
+    void find(List<String> files, long resumeIndex) throws IOException {
+        hasPooledFiles = files.stream().anyMatch(FileNames::isPooled);
+        boolean doubt = files.contains(FileNames.VERIFY) || files.contains(FileNames.MENDING);
         files.stream().filter(FileNames::isSnapshot).map(FileNames::lastOf).forEach(published::add);
         files.stream()
                 .filter(FileNames::isPart)
@@ -39,11 +51,16 @@ final class SnapshotRecovery {
         parts.sort(Snapshots.BY_AGE.reversed());
         while (newest.isEmpty() && damaged.size() < published.size()) {
             String name = FileNames.snapshot(published.get(damaged.size()));
-            try (SnapshotReader snapshot = SnapshotReader.open(disk, name, identity)) {
-                snapshot.verify();
+            try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, identity)) {
+                if (doubt || !damaged.isEmpty() || snapshot.info().index() > resumeIndex) {
+                    snapshot.verify();
+                } else {
+                    snapshot.verifyPrefix(PREFIX_BYTES);
+                }
                 newest = Optional.of(snapshot.info());
             } catch (CorruptionException e) {
                 damaged.add(e);
+                damagedSnapshots.add(name);
             }
         }
         published.subList(0, damaged.size()).clear();
@@ -83,8 +100,12 @@ final class SnapshotRecovery {
 
     /** Deletes what is damaged, what is too old, and what was received in part and is of no use any more. */
     void tidy(int kept) throws IOException {
+        FilePool pool = new FilePool(disk);
         for (CorruptionException damage : damaged) {
-            delete(damage.file());
+            pool.setAside(damage.file(), damage.offset());
+        }
+        for (String name : damagedSnapshots) {
+            delete(name);
         }
         while (published.size() > kept) {
             delete(FileNames.snapshot(published.remove(published.size() - 1)));
@@ -96,6 +117,9 @@ final class SnapshotRecovery {
             } else {
                 delete(name);
             }
+        }
+        if (hasPooledFiles) {
+            pool.collect(disk.list(), 0);
         }
     }
 

@@ -1,17 +1,16 @@
 package io.balsa.raft.storage.file;
 
 import io.balsa.raft.storage.SnapshotInfo;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /** Writes a snapshot to a file of its own, block by block, in a memory that does not depend on its size. For one thread. */
-final class SnapshotWriter implements Closeable {
+final class SnapshotWriter implements DraftWriter {
 
     // What waits for a force is bounded, so that the one at the end does not keep the log's from the disk for long.
-    private static final long FORCE_EVERY_BYTES = 8L * 1024 * 1024;
+    static final long FORCE_EVERY_BYTES = 8L * 1024 * 1024;
 
     private final DiskFile file;
     private final SnapshotHeader header;
@@ -101,19 +100,25 @@ final class SnapshotWriter implements Closeable {
         return SnapshotBlock.positionOf(number, headerBytes);
     }
 
-    /** How many bytes of the contents there are. */
-    long position() {
+    @Override
+    public long position() {
         return blocks * SnapshotBlock.PAYLOAD_BYTES + block.position() - SnapshotBlock.HEAD_BYTES;
     }
 
+    @Override
+    public boolean isComplete() {
+        return info().equals(header.info());
+    }
+
     /** What it is so far. */
-    SnapshotInfo info() {
+    private SnapshotInfo info() {
         SnapshotInfo info = header.info();
         return new SnapshotInfo(
                 info.last(), info.membershipIndex(), info.membership(), position(), (int) checksum.getValue());
     }
 
-    void write(ByteBuffer bytes) throws IOException {
+    @Override
+    public void write(ByteBuffer bytes) throws IOException {
         reserve(bytes.remaining());
         while (bytes.hasRemaining()) {
             int length = Math.min(bytes.remaining(), block.remaining());
@@ -154,7 +159,8 @@ final class SnapshotWriter implements Closeable {
     }
 
     /** Writes what is left, and makes it all durable; nothing can be written after this. */
-    SnapshotInfo finish() throws IOException {
+    @Override
+    public SnapshotInfo finish() throws IOException {
         SnapshotInfo info = info();
         if (block.position() > SnapshotBlock.HEAD_BYTES) {
             writeStaged();

@@ -1,7 +1,9 @@
 package io.balsa.raft.storage.file;
 
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
@@ -10,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -22,13 +25,25 @@ final class Snapshots implements Closeable {
     static final Comparator<LogPosition> BY_AGE =
             Comparator.comparingLong(LogPosition::index).thenComparingLong(LogPosition::term);
 
+    /** What the snapshots need from the store that contains them. */
+    interface Owner {
+
+        /** Releases disk space that the store can do without. */
+        void freeSpace() throws IOException;
+
+        /** Makes older releases refuse the store, at the latest when the snapshots' directory is next synced. */
+        void allowFileSets() throws IOException;
+    }
+
     private final Disk disk;
     private final NodeIdentity identity;
     private final int kept;
-    private final SpareSegments spares;
+    private final Owner owner;
+    private final FilePool pool;
     private final NavigableSet<LogPosition> published = new TreeSet<>(BY_AGE);
     private @Nullable SnapshotDraft draft;
     private boolean closed;
+    private boolean foundPooled;
     private volatile @Nullable IOException directoryFailure;
 
     /**
@@ -36,13 +51,13 @@ final class Snapshots implements Closeable {
      *
      * @param kept how many of the newest ones are kept
      * @param published those that are there
-     * @param spares what is given up when there is no room for a snapshot
      */
-    Snapshots(Disk disk, NodeIdentity identity, int kept, Collection<LogPosition> published, SpareSegments spares) {
+    Snapshots(Disk disk, NodeIdentity identity, int kept, Collection<LogPosition> published, Owner owner) {
         this.disk = disk;
         this.identity = identity;
         this.kept = kept;
-        this.spares = spares;
+        this.owner = owner;
+        this.pool = new FilePool(disk, owner::allowFileSets, this::syncDirectory);
         this.published.addAll(published);
     }
 
@@ -69,11 +84,26 @@ final class Snapshots implements Closeable {
     synchronized SnapshotSink begin(SnapshotInfo unfinished) throws IOException {
         requireNoDraft();
         String file = FileNames.OWN_SNAPSHOT;
-        if (disk.list().contains(file)) {
+        if (list().contains(file)) {
             disk.delete(file);
         }
         SnapshotWriter writer = create(file, new SnapshotHeader(identity, unfinished));
         return opened(new SnapshotDraft(this, file, unfinished, false, writer));
+    }
+
+    private List<String> list() throws IOException {
+        List<String> files = disk.list();
+        foundPooled = files.stream().anyMatch(FileNames::isPooled);
+        return files;
+    }
+
+    /** Fills a local draft with a durable file set. Takes no lock, because hashing may take minutes. */
+    SnapshotInfo writeFiles(String file, SnapshotInfo label, List<SnapshotFile> files, SnapshotFile.Progress progress)
+            throws IOException {
+        FileManifest manifest = new FileSetWriter(disk, pool, progress).write(files);
+        SnapshotInfo info = manifest.describe(label);
+        ManifestFile.write(disk, file, new SnapshotHeader(identity, info), manifest);
+        return info;
     }
 
     /** Goes on with what was received of this snapshot, or begins to receive it. */
@@ -81,16 +111,19 @@ final class Snapshots implements Closeable {
         requireNoDraft();
         String file = FileNames.snapshot(announced.last()) + FileNames.PART;
         SnapshotHeader header = new SnapshotHeader(identity, announced);
-        @Nullable SnapshotWriter writer = null;
-        for (String found : disk.list()) {
+        @Nullable DraftWriter writer = null;
+        for (String found : list()) {
             if (found.equals(file)) {
-                writer = SnapshotWriter.resume(disk, file, header).orElse(null);
+                writer = IncomingSnapshot.resume(disk, pool, file, header).orElse(null);
             }
             if (FileNames.isPart(found) && (writer == null || !found.equals(file))) {
                 disk.delete(found);
             }
         }
-        return opened(new SnapshotDraft(this, file, announced, true, writer == null ? create(file, header) : writer));
+        if (writer == null) {
+            writer = new IncomingSnapshot(disk, pool, file, header, create(file, header));
+        }
+        return opened(new SnapshotDraft(this, file, announced, true, writer));
     }
 
     private SnapshotWriter create(String file, SnapshotHeader header) throws IOException {
@@ -106,7 +139,7 @@ final class Snapshots implements Closeable {
     void makeRoomAfter(IOException failure) {
         if (disk.isFull(failure)) {
             try {
-                spares.giveUpAll();
+                owner.freeSpace();
             } catch (IOException e) {
                 failure.addSuppressed(e);
             }
@@ -142,19 +175,36 @@ final class Snapshots implements Closeable {
     synchronized void delete(String file) throws IOException {
         requireOpen();
         disk.delete(file);
+        collect();
     }
 
     /** Gives a snapshot, which is durable, its name, and makes that durable; then deletes what is no longer kept. */
     synchronized void publish(String file, SnapshotInfo info) throws IOException {
         disk.rename(file, FileNames.snapshot(info.last()));
+        syncDirectory();
+        published.add(info.last());
+        deleteOld();
+        collect();
+    }
+
+    private void syncDirectory() throws IOException {
+        requireSoundDirectory();
         try {
             disk.syncDirectory();
         } catch (IOException e) {
             directoryFailure = e;
             throw e;
         }
-        published.add(info.last());
-        deleteOld();
+    }
+
+    private void collect() {
+        try {
+            if (foundPooled || pool.isUsed()) {
+                pool.collect(disk.list(), coveredIndex());
+            }
+        } catch (IOException e) {
+            // The next snapshot or start deletes them: an unused file does no harm.
+        }
     }
 
     private void deleteOld() {
@@ -186,9 +236,34 @@ final class Snapshots implements Closeable {
     /** Opens a snapshot, if it is there. It stays readable after it was deleted. */
     synchronized Optional<SnapshotSource> open(LogPosition last) throws IOException {
         requireOpen();
-        return published.contains(last)
-                ? Optional.of(SnapshotReader.open(disk, FileNames.snapshot(last), identity))
-                : Optional.empty();
+        if (!published.contains(last)) {
+            return Optional.empty();
+        }
+        try {
+            StoredSnapshot snapshot = StoredSnapshot.open(disk, FileNames.snapshot(last), identity);
+            snapshot.onCorruption(this::recordCorruption);
+            return Optional.of(snapshot);
+        } catch (CorruptionException e) {
+            recordCorruption(e);
+            throw e;
+        }
+    }
+
+    /** Leaves a trace on disk for a start that defers verification, which checks only the first blocks. */
+    private synchronized void recordCorruption(CorruptionException corruption) {
+        if (closed) {
+            return;
+        }
+        try {
+            if (FileNames.isContent(corruption.file())) {
+                pool.setAside(corruption.file(), corruption.offset());
+            } else if (corruption.offset() >= SnapshotRecovery.PREFIX_BYTES
+                    && !disk.list().contains(FileNames.VERIFY)) {
+                disk.create(FileNames.VERIFY).close();
+            }
+        } catch (IOException e) {
+            corruption.addSuppressed(e);
+        }
     }
 
     @Override

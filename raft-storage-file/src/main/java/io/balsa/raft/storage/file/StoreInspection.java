@@ -230,7 +230,7 @@ public final class StoreInspection implements AutoCloseable {
     public SnapshotSource openSnapshot(LogPosition last) {
         Objects.requireNonNull(last, "last");
         disk.countWith(bytes -> {});
-        return reading(() -> SnapshotReader.open(disk, FileNames.snapshot(last), identity()));
+        return reading(() -> StoredSnapshot.open(disk, FileNames.snapshot(last), identity()));
     }
 
     private interface Reading<T> {

@@ -13,27 +13,52 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The opening of a store: first everything is found out, and nothing changed; then it is put in order. */
 final class StoreOpening {
 
     private final Disk disk;
     private final Settings settings;
+    private final Request request;
     private final FileWatch watch;
     private final Deque<Closeable> open = new ArrayDeque<>(); // what the store closes, the last one first
 
-    private StoreOpening(Disk disk, Settings settings) {
+    private StoreOpening(Disk disk, Settings settings, Request request) {
         this.disk = disk;
         this.settings = settings;
+        this.request = request;
         this.watch = new FileWatch(disk);
+    }
+
+    /**
+     * What the node announced before opening.
+     *
+     * @param resumeIndex where the state machine resumes; 0 if it needs the snapshot
+     * @param discardedStore the store whose log and snapshots are to be discarded
+     */
+    record Request(long resumeIndex, OptionalLong discardedStore) {}
+
+    private record SnapshotOwner(Disk disk, IdentityFile identity, SpareSegments spares) implements Snapshots.Owner {
+
+        @Override
+        public void freeSpace() throws IOException {
+            spares.giveUpAll();
+        }
+
+        @Override
+        public void allowFileSets() throws IOException {
+            identity.upgrade(disk);
+        }
     }
 
     /** A store that is there: whose it is, whether it was made just now, and what its making had left behind before. */
     private record Found(IdentityFile identity, boolean founded, int deletedFiles) {}
 
     /** Takes possession of the store on this disk; makes it if there is none. */
-    static OpenStore open(Disk disk, Settings settings, NodeIdentity asking, Membership founding) throws IOException {
-        StoreOpening opening = new StoreOpening(disk, settings);
+    static OpenStore open(Disk disk, Settings settings, Request request, NodeIdentity asking, Membership founding)
+            throws IOException {
+        StoreOpening opening = new StoreOpening(disk, settings, request);
         try {
             disk.createDirectory();
             opening.open.push(lock(disk));
@@ -73,7 +98,7 @@ final class StoreOpening {
         HardStateFile hardState = openHardState(disk, identity, files);
         open.push(hardState);
         watch.watch(FileNames.HARD_STATE);
-        Examined examined = examine(found.identity(), hardState);
+        Examined examined = discardIfAsked(found.identity(), hardState, examine(found.identity(), hardState));
         RecoveredLog log = examined.log;
         SnapshotRecovery snapshots = examined.snapshots;
         // Up to here nothing was changed, unless there was damage; from here on nothing is found out.
@@ -104,8 +129,8 @@ final class StoreOpening {
                 snapshots.told(restarted),
                 examined.told(last, promised));
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
-        Snapshots kept =
-                new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), stored.spares());
+        Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored.spares());
+        Snapshots kept = new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
         open.push(kept);
         Scrubber scrubber = new Scrubber(disk, identity, stored, kept, settings.scrubBytesPerSecond());
         return new OpenStore(new OpenStore.Opened(state, recovery, scrubber), hardState, stored, kept, watch, open);
@@ -133,33 +158,57 @@ final class StoreOpening {
     private Examined examine(IdentityFile identity, HardStateFile hardState) throws IOException {
         List<String> files = disk.list();
         LogRecovery recovery = new LogRecovery(disk, identity.identity(), hardState.logSynced());
-        SnapshotRecovery snapshots = new SnapshotRecovery(disk, identity.identity());
-        snapshots.find(files);
+        SnapshotRecovery snapshots = findSnapshots(identity.identity(), files, request.resumeIndex);
         try {
             RecoveredLog log = recovery.recover(files);
             requireNewest(disk, hardState.version(), log);
+            if (log.summary().last().index() < request.resumeIndex) {
+                snapshots = findSnapshots(identity.identity(), files, 0);
+            }
             snapshots.requireCovered(log);
             return new Examined(log, snapshots, Optional.empty(), List.of());
         } catch (CorruptionException damage) {
             if (!settings.repairFromPeers()) {
                 throw damage;
             }
+            if (request.resumeIndex > 0) {
+                snapshots = findSnapshots(identity.identity(), files, 0);
+            }
             Mending mending = new Mending(disk, identity, hardState);
             List<String> setAside = mending.mend(damage, recovery.remains(files), snapshots.newest());
-            return reexamine(identity.identity(), hardState, damage, setAside);
+            return reexamine(identity.identity(), hardState, Optional.of(damage), setAside);
         }
+    }
+
+    private SnapshotRecovery findSnapshots(NodeIdentity identity, List<String> files, long resumeIndex)
+            throws IOException {
+        SnapshotRecovery snapshots = new SnapshotRecovery(disk, identity);
+        snapshots.find(files, resumeIndex);
+        return snapshots;
+    }
+
+    private Examined discardIfAsked(IdentityFile identity, HardStateFile hardState, Examined found) throws IOException {
+        Optional<SnapshotInfo> newest = found.snapshots.newest();
+        if (newest.isEmpty()
+                || !request.discardedStore.equals(
+                        OptionalLong.of(identity.identity().storeId()))) {
+            return found;
+        }
+        hardState.repair();
+        adoptTerm(newest.get().last(), hardState, hardState.logSynced());
+        List<String> setAside = new Mending(disk, identity, hardState).discard(found.log.summary(), newest.get());
+        return setAside.isEmpty() ? found : reexamine(identity.identity(), hardState, found.damage, setAside);
     }
 
     /** What was mended is to be as good as what never was damaged. */
     private Examined reexamine(
-            NodeIdentity identity, HardStateFile hardState, CorruptionException damage, List<String> setAside)
+            NodeIdentity identity, HardStateFile hardState, Optional<CorruptionException> damage, List<String> setAside)
             throws IOException {
         List<String> files = disk.list();
-        SnapshotRecovery snapshots = new SnapshotRecovery(disk, identity);
-        snapshots.find(files);
+        SnapshotRecovery snapshots = findSnapshots(identity, files, 0);
         RecoveredLog log = new LogRecovery(disk, identity, hardState.logSynced()).recover(files);
         snapshots.requireCovered(log);
-        return new Examined(log, snapshots, Optional.of(damage), setAside);
+        return new Examined(log, snapshots, damage, setAside);
     }
 
     /** Makes sure that there is an identity if there is anything of a store. */
@@ -199,12 +248,16 @@ final class StoreOpening {
             return false;
         }
         LogPosition last = newest.get().last();
-        if (last.term() > hardState.state().currentTerm()) {
-            hardState.write(new HardState(last.term(), Optional.empty()), log.synced());
-        }
+        adoptTerm(last, hardState, log.synced());
         log.install(last, hardState.version());
         summary.restartAfter(last);
         return true;
+    }
+
+    private static void adoptTerm(LogPosition snapshot, HardStateFile hardState, long logSynced) throws IOException {
+        if (snapshot.term() > hardState.state().currentTerm()) {
+            hardState.write(new HardState(snapshot.term(), Optional.empty()), logSynced);
+        }
     }
 
     private static StoredState stateOf(

@@ -82,11 +82,11 @@ class DirectoryTest {
         makeStore();
         Path identity = directory.resolve(FileNames.IDENTITY);
         ByteBuffer block = ByteBuffer.wrap(Files.readAllBytes(identity));
-        Files.write(identity, FileStamp.seal(block.putInt(8, 2)).array());
+        Files.write(identity, FileStamp.seal(block.putInt(8, 3)).array());
 
         expectRefusal(
                 IDENTITY,
-                "the store in " + directory + " has format 2, but this version of Balsa supports only format 1;"
+                "the store in " + directory + " has format 3, but this version of Balsa supports only format 1 or 2;"
                         + " start it with the version that wrote the store");
     }
 

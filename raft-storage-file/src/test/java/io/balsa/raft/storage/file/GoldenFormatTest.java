@@ -11,10 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StoredState;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -78,7 +80,11 @@ class GoldenFormatTest {
     @MethodSource("files")
     @DisplayName("is what it always was")
     void isWhatItAlwaysWas(String file) throws IOException {
-        String written = hexOf(sample().bytes(file));
+        assertGolden(file, sample().bytes(file));
+    }
+
+    private static void assertGolden(String file, byte[] bytes) throws IOException {
+        String written = hexOf(bytes);
         if (Boolean.getBoolean("golden.rewrite")) {
             Files.writeString(
                     Files.createDirectories(Path.of("src/test/resources/golden"))
@@ -108,6 +114,28 @@ class GoldenFormatTest {
         }
         assertThat(entries(storage, 4).get(1).data()).asString().isEqualTo("bc");
         assertThat(entries(storage, 4).get(2).data()).asString().isEqualTo("replaced");
+    }
+
+    @Test
+    @DisplayName("of a file set is written and read as format 2")
+    void fileSetsHaveFormat2() throws IOException {
+        byte[] content = "abc".getBytes(StandardCharsets.UTF_8);
+        String pooled = "file-ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad.dat";
+        FaultyDisk written = sample();
+        FileStorage storage = FileStorage.on(written);
+        open(storage);
+        SnapshotSink sink = storage.beginSnapshot(new LogPosition(3, 2), 0, FOUNDING);
+        sink.writeFiles(
+                List.of(
+                        SnapshotFile.copied("1.sst", () -> new ByteArrayInputStream(content)),
+                        SnapshotFile.copied("empty", InputStream::nullInputStream)),
+                () -> {});
+        SnapshotInfo info = sink.commit();
+
+        assertGolden("format2-identity", written.bytes("identity"));
+        assertGolden("format2-snapshot", written.bytes(SNAPSHOT));
+        assertThat(written.bytes(pooled)).isEqualTo(content);
+        assertThat(open(FileStorage.on(written.copy())).snapshot()).hasValue(info);
     }
 
     private static String golden(String file) {

@@ -261,12 +261,12 @@ class StoreInspectionTest {
         assertThatThrownBy(() -> StoreInspection.on(headless)).isInstanceOf(CorruptionException.class);
 
         FaultyDisk newer = closedStore();
-        ByteBuffer identity = ByteBuffer.wrap(newer.bytes(FileNames.IDENTITY)).putInt(8, 2);
+        ByteBuffer identity = ByteBuffer.wrap(newer.bytes(FileNames.IDENTITY)).putInt(8, 3);
         CRC32C crc = new CRC32C();
         crc.update(identity.duplicate().position(8));
         newer.replace(
                 FileNames.IDENTITY, identity.putInt(4, (int) crc.getValue()).array());
-        assertThatThrownBy(() -> StoreInspection.on(newer)).hasMessageContaining("has format 2");
+        assertThatThrownBy(() -> StoreInspection.on(newer)).hasMessageContaining("has format 3");
 
         FaultyDisk foreign = closedStore();
         SegmentHeader other = new SegmentHeader(new NodeIdentity("orders", NodeId.of(2), 7), 0, LogPosition.ZERO, 0);

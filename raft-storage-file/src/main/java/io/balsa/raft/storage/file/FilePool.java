@@ -1,0 +1,132 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.storage.FileManifest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The contents of all file sets in a directory, each stored once under its SHA-256. A file gets that name only when it is
+ * complete and synced, and is never written again, because it may be a link to a live database file. Thread-safe.
+ */
+final class FilePool {
+
+    /** An operation that the pool's owner carries out. */
+    @FunctionalInterface
+    interface Step {
+        void run() throws IOException;
+    }
+
+    private final Disk disk;
+    private final Step upgradeFormat;
+    private final Step syncDirectory;
+    private volatile boolean used;
+
+    /** A pool whose store needs no format upgrade and is abandoned at the first failure. */
+    FilePool(Disk disk) {
+        this(disk, () -> {}, disk::syncDirectory);
+    }
+
+    FilePool(Disk disk, Step upgradeFormat, Step syncDirectory) {
+        this.disk = disk;
+        this.upgradeFormat = upgradeFormat;
+        this.syncDirectory = syncDirectory;
+    }
+
+    /** Must precede any write of a file set: an older release would delete it as a corrupt snapshot. */
+    synchronized void prepare() throws IOException {
+        if (!used) {
+            upgradeFormat.run();
+            sync();
+            used = true;
+        }
+    }
+
+    /** Whether {@link #prepare} has succeeded. */
+    boolean isUsed() {
+        return used;
+    }
+
+    void sync() throws IOException {
+        syncDirectory.run();
+    }
+
+    /** Reads the block at this offset and returns whether it is intact. */
+    static boolean readBlock(DiskFile file, FileManifest.Entry entry, long offset, ByteBuffer into) throws IOException {
+        return entry.matches(offset, file.readAll(into.clear().limit(entry.blockBytesAt(offset)), offset));
+    }
+
+    /** Gives a complete, synced file its content name, replacing any other copy. */
+    synchronized void add(String temporary, FileManifest.Entry entry) throws IOException {
+        disk.rename(temporary, FileNames.content(entry));
+    }
+
+    /** The entries of all manifests, by stored name. Partial transfers count only above {@code coveredIndex}. */
+    Map<String, FileManifest.Entry> referenced(List<String> files, long coveredIndex) throws IOException {
+        Map<String, FileManifest.Entry> entries = new TreeMap<>();
+        for (String name : files) {
+            if (FileNames.isSnapshot(name)
+                    || (FileNames.isPart(name) && FileNames.lastOf(name).index() > coveredIndex)
+                    || (FileNames.isSetAside(name)
+                            && FileNames.isSnapshot(FileNames.without(FileNames.DAMAGED, name)))) {
+                entriesOf(name).forEach(entry -> entries.put(FileNames.content(entry), entry));
+            }
+        }
+        return entries;
+    }
+
+    List<FileManifest.Entry> entriesOf(String snapshot) throws IOException {
+        try (DiskFile file = disk.open(snapshot)) {
+            Optional<SnapshotHeader> header = SnapshotHeader.read(file);
+            return header.isEmpty()
+                    ? List.of()
+                    : ManifestFile.read(file, header.get())
+                            .map(FileManifest::entries)
+                            .orElse(List.of());
+        }
+    }
+
+    /** Deletes the files that are not {@link #referenced}. No local file set may be in progress. */
+    synchronized void collect(List<String> files, long coveredIndex) throws IOException {
+        List<String> pooled = files.stream().filter(FileNames::isPooled).toList();
+        if (pooled.isEmpty()) {
+            return;
+        }
+        Map<String, FileManifest.Entry> live = referenced(files, coveredIndex);
+        List<String> garbage = pooled.stream()
+                .filter(name -> !live.containsKey(name.replace(FileNames.PART, "")))
+                .toList();
+        if (!garbage.isEmpty()) {
+            sync(); // a crash must not bring back a manifest without its files
+        }
+        for (String name : garbage) {
+            disk.delete(name);
+        }
+    }
+
+    /**
+     * Sets a corrupt file aside. Keeping it lets {@link FileSetWriter} recognise a database file that is a link to it, which
+     * would otherwise get valid checksums in the next snapshot.
+     */
+    synchronized void setAside(String name, long offset) throws IOException {
+        if (!FileNames.isContent(name)) {
+            return;
+        }
+        List<String> files = disk.list();
+        FileManifest.Entry entry = referenced(files, 0).get(name);
+        if (entry == null || !files.contains(name)) {
+            return;
+        }
+        try (DiskFile file = disk.open(name)) {
+            ByteBuffer block = ByteBuffer.allocate(entry.blockBytesAt(offset));
+            if (file.size() == entry.length() && readBlock(file, entry, offset, block)) {
+                return; // an intact copy has replaced the one that the reader had open
+            }
+        }
+        disk.rename(name, name + FileNames.CORRUPT);
+        sync();
+    }
+}

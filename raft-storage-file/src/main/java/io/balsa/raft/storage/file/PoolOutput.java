@@ -1,0 +1,25 @@
+package io.balsa.raft.storage.file;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Writes a file sequentially, syncing as it goes so that the final sync does not delay the log's. For one thread. */
+final class PoolOutput {
+
+    private final DiskFile file;
+    private long position;
+    private long synced;
+
+    PoolOutput(DiskFile file) {
+        this.file = file;
+    }
+
+    void append(ByteBuffer bytes) throws IOException {
+        file.writeAll(bytes.duplicate(), position);
+        position += bytes.remaining();
+        if (position - synced >= SnapshotWriter.FORCE_EVERY_BYTES) {
+            file.force();
+            synced = position;
+        }
+    }
+}
