@@ -36,21 +36,20 @@ public interface StateMachine {
      * results must equal those of calling {@link #apply} on each command in order, as the default does. Session commands always
      * go to {@code apply}, because a duplicate needs the earlier result.
      *
-     * <p>An exception stops the node with an error that names the batch's index range. Throw {@link ApplyFailedException} to
-     * name one command.
+     * <p>Iterate with {@code commands.forEach}: each command then counts as progress for the health check, and an exception is
+     * reported with its command's index. Any other exception is reported with the batch's index range, unless it is an
+     * {@link ApplyFailedException}. Every exception stops the node.
      *
      * @param commands unmodifiable and not empty; valid during the call
      * @return one result per command, in order; none is null
      */
     default List<byte[]> applyAll(List<Command> commands) {
         List<byte[]> results = new ArrayList<>(commands.size());
-        for (Command command : commands) {
-            try {
-                results.add(apply(command));
-            } catch (RuntimeException e) {
-                throw new ApplyFailedException(command.index(), e);
-            }
-        }
+        commands.forEach(command -> {
+            byte[] result = apply(command);
+            // Copied, because apply may reuse its array before the node hashes the results.
+            results.add(result == null || result.length == 0 ? result : result.clone());
+        });
         return results;
     }
 

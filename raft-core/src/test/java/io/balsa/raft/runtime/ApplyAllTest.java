@@ -85,6 +85,13 @@ final class ApplyAllTest {
 
     @Test
     void aBatchHasTheResultsAndHashesOfSingleApplies() {
+        byte[] reused = new byte[1];
+        StateMachine reusing = command -> {
+            command.buffer().get(reused);
+            return reused;
+        };
+        batch = reusing::applyAll;
+
         List<CompletableFuture<Applied>> futures = propose(20);
 
         assertThat(batchSizes).containsExactly(20, 20);
@@ -104,8 +111,19 @@ final class ApplyAllTest {
         batch = failsAtSecond::applyAll;
 
         assertThat(failureOfThree())
-                .hasMessage("the state machine failed at index " + (first + 1))
-                .hasCauseInstanceOf(NegativeArraySizeException.class);
+                .isInstanceOf(NegativeArraySizeException.class)
+                .hasSuppressedException(new ApplyFailedException(first + 1, first + 1));
+    }
+
+    @Test
+    void aBatchCanNameTheFailedCommand() {
+        batch = commands -> {
+            throw new ApplyFailedException(commands.get(2).index(), new ArithmeticException());
+        };
+
+        assertThat(failureOfThree())
+                .hasMessage("the state machine failed at index " + (first + 2))
+                .hasNoSuppressedExceptions();
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -423,19 +425,10 @@ public final class ApplyAgent extends AbstractAgent {
         }
         assert run.contains(first) : run + " does not follow " + position.last();
         probe.onApplying(run, first, lastIndex);
-        List<byte[]> results = new ArrayList<>((int) (lastIndex - first + 1));
-        boolean hasResult = ReplicatedState.hasResult(run.kind());
-        List<byte[]> batch = replicated.appliesInBatches(run) ? replicated.applyAll(run, first, lastIndex) : null;
-        for (long index = first; index <= lastIndex; index++) {
-            byte[] result = batch == null ? replicated.apply(run, index) : batch.get((int) (index - first));
-            activity.step();
-            if (hasResult) {
-                probe.onApplied(run, index, result);
-                results.add(result);
-            }
-            if (stopped) {
-                return; // abandoned meanwhile
-            }
+        List<byte[]> results =
+                run.kind() == EntryKind.COMMAND ? applyAll(run, first, lastIndex) : applyEach(run, first, lastIndex);
+        if (stopped) {
+            return; // abandoned meanwhile
         }
         position.advance(run, lastIndex);
         AppliedRun applied = new AppliedRun(run, first, lastIndex, results);
@@ -444,6 +437,43 @@ public final class ApplyAgent extends AbstractAgent {
         } else {
             uncommitted.add(applied);
         }
+    }
+
+    private List<byte[]> applyAll(EntryRun run, long first, long last) {
+        List<byte[]> results;
+        try {
+            results = replicated.applyAll(run, first, last, this::afterCommand);
+        } catch (CancellationException e) {
+            if (stopped) {
+                return List.of();
+            }
+            throw e;
+        }
+        activity.step();
+        for (int i = 0; i < results.size(); i++) {
+            probe.onApplied(run, first + i, results.get(i));
+        }
+        return results;
+    }
+
+    private void afterCommand() {
+        activity.step();
+        if (stopped) {
+            throw new CancellationException("the node was closed during this batch");
+        }
+    }
+
+    private List<byte[]> applyEach(EntryRun run, long first, long last) {
+        List<byte[]> results = new ArrayList<>((int) (last - first + 1));
+        for (long index = first; index <= last && !stopped; index++) {
+            byte[] result = replicated.apply(run, index);
+            activity.step();
+            if (ReplicatedState.hasResult(run.kind())) {
+                probe.onApplied(run, index, result);
+                results.add(result);
+            }
+        }
+        return results;
     }
 
     private void complete(List<AppliedRun> runs) {

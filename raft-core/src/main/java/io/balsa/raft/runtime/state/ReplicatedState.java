@@ -17,7 +17,6 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,6 @@ public final class ReplicatedState implements SnapshotContent.Library {
     private final StateMachine stateMachine;
     private final ResultHashes hashes;
     private final SupportedLevels supported;
-    private final boolean batches;
     private SessionTable sessions = new SessionTable();
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
@@ -53,16 +51,6 @@ public final class ReplicatedState implements SnapshotContent.Library {
         this.supported = supported;
         this.stateMachine = stateMachine;
         this.hashes = hashes;
-        this.batches = overridesApplyAll(stateMachine);
-    }
-
-    /** Other state machines get one command at a time, so that each counts as progress and a stop takes effect at once. */
-    private static boolean overridesApplyAll(StateMachine stateMachine) {
-        try {
-            return stateMachine.getClass().getMethod("applyAll", List.class).getDeclaringClass() != StateMachine.class;
-        } catch (NoSuchMethodException | LinkageError e) {
-            return true; // reflection is unavailable, and the default implementation gives the same results
-        }
     }
 
     /** Whether entries of this kind produce a result. */
@@ -133,21 +121,13 @@ public final class ReplicatedState implements SnapshotContent.Library {
         }
     }
 
-    /** Whether this run goes to {@link #applyAll}. */
-    public boolean appliesInBatches(EntryRun run) {
-        return batches && run.kind() == EntryKind.COMMAND;
-    }
-
     /** Applies plain commands with one call of the state machine, and returns their results. */
-    public List<byte[]> applyAll(EntryRun run, long first, long last) {
+    public List<byte[]> applyAll(EntryRun run, long first, long last, Runnable afterEach) {
         requireMinimumLevel();
-        List<Command> commands = new ArrayList<>((int) (last - first + 1));
-        for (long index = first; index <= last; index++) {
-            commands.add(new Command(run, index));
-        }
+        CommandBatch commands = new CommandBatch(run, first, last, afterEach);
         List<byte[]> results;
         try {
-            List<byte[]> returned = stateMachine.applyAll(Collections.unmodifiableList(commands));
+            List<byte[]> returned = stateMachine.applyAll(commands);
             if (returned == null || returned.size() != commands.size()) {
                 throw new IllegalStateException(
                         "applyAll returned " + (returned == null ? "null" : returned.size() + " results") + " for "
@@ -155,7 +135,10 @@ public final class ReplicatedState implements SnapshotContent.Library {
             }
             results = new ArrayList<>(returned); // the state machine may reuse its list
         } catch (Throwable e) {
-            locate(e, first, last);
+            locate(
+                    e,
+                    commands.failedIndex().orElse(first),
+                    commands.failedIndex().orElse(last));
             throw e;
         }
         lastTerm = run.term();
