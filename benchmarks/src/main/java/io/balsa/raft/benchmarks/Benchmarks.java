@@ -1,11 +1,13 @@
 package io.balsa.raft.benchmarks;
 
 import io.balsa.raft.benchmarks.cluster.ClusterCommand;
+import io.balsa.raft.benchmarks.cluster.DatabaseCommand;
 import io.balsa.raft.benchmarks.cluster.FailoverCommand;
 import io.balsa.raft.benchmarks.cluster.OpenLoopCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
 import io.balsa.raft.benchmarks.cluster.RestartCommand;
 import io.balsa.raft.benchmarks.cluster.StalledCommand;
+import io.balsa.raft.benchmarks.database.RecordsCommand;
 import io.balsa.raft.benchmarks.support.Numbers;
 import io.balsa.raft.benchmarks.transport.TransportBenchmark;
 import java.io.IOException;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Spec;
             StalledCommand.class,
             FailoverCommand.class,
             RestartCommand.class,
+            DatabaseCommand.class,
+            RecordsCommand.class,
             TransportBenchmark.class
         },
         footer = "  jmh        Microbenchmarks; takes JMH's arguments, such as -h.")

@@ -43,6 +43,8 @@ final class CommandLineTest {
                 "reads --policy linearizable,lease,local",
                 "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
+                "database --state-mib 512,5120",
+                "records --databases sqlite --sessions 0,16",
                 "restart --entries 1000000",
                 "restart --entries 1_000_000"
             })
@@ -69,6 +71,7 @@ final class CommandLineTest {
                 "cluster --subjects nobody",
                 "cluster --sync-delay 1",
                 "failover --trials 0",
+                "database --state-mib 0",
                 "nothing"
             })
     void nonsense(String line) {

@@ -32,11 +32,16 @@ final class ChildProcess implements AutoCloseable {
      * @param arguments of {@link NodeProcess}
      */
     ChildProcess(String name, List<String> jvm, List<String> arguments) throws IOException {
+        this(name, jvm, NodeProcess.class, arguments);
+    }
+
+    /** Starts another main class that replies as {@link Conversation} does. */
+    ChildProcess(String name, List<String> jvm, Class<?> main, List<String> arguments) throws IOException {
         this.name = name;
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         jvm.forEach(flag -> command.add(flag.replace("{name}", name)));
-        command.addAll(List.of("-cp", classPath(), NodeProcess.class.getName()));
+        command.addAll(List.of("-cp", classPath(), main.getName()));
         command.addAll(arguments);
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

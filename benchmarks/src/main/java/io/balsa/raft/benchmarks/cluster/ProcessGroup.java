@@ -46,7 +46,7 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     /** Somebody else may take one before our process does; then that process says so and ends. */
-    private static List<Integer> freePorts(int count) throws IOException {
+    static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();
         try {
