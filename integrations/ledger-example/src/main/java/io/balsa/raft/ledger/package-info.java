@@ -1,0 +1,3 @@
+/** The SQLite ledger of {@code docs/tutorial.md}. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.ledger;

@@ -1,0 +1,180 @@
+package io.balsa.raft.ledger;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Three {@link LedgerServer} processes. Any thread may send requests; the test's thread starts and kills them. */
+final class LedgerCluster implements AutoCloseable {
+
+    static final List<Integer> ALL = List.of(1, 2, 3);
+    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("crash.patienceSeconds", 60));
+
+    private static final int KILLED_BY_SIGNAL_9 = 137;
+
+    private final LedgerServer.Database database;
+    private final Path directory;
+    private final List<String> ports = new ArrayList<>();
+    private final Map<Integer, Child> children = new ConcurrentHashMap<>();
+    private final AtomicLong requests = new AtomicLong();
+
+    LedgerCluster(LedgerServer.Database database, Path directory) throws IOException {
+        this.database = database;
+        this.directory = directory;
+        while (ports.size() < ALL.size()) {
+            try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                    Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
+                server.accept().close(); // TIME_WAIT keeps the port from other requests for a free one
+                ports.add(Integer.toString(client.getPort()));
+            }
+        }
+    }
+
+    void start(List<Integer> ids, LedgerServer.Pause pause) throws IOException {
+        for (int id : ids) {
+            Path home = Files.createDirectories(directory.resolve("node-" + id));
+            List<String> command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-ea",
+                    "-Xmx256m",
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-XX:-UsePerfData",
+                    "-Djava.io.tmpdir=" + home,
+                    "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    LedgerServer.class.getName(),
+                    database.name(),
+                    pause.name(),
+                    Integer.toString(id)));
+            command.addAll(ports);
+            ProcessBuilder builder = new ProcessBuilder(command)
+                    .directory(home.toFile())
+                    .redirectError(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
+            builder.environment().put("ROCKSDB_SHAREDLIB_DIR", home.toString()); // one copy, however many kills
+            children.put(id, new Child(builder.start()));
+        }
+    }
+
+    /** Signals all before waiting for any, and checks that the signal is what ended each. */
+    void kill(List<Integer> ids) throws InterruptedException {
+        ids.forEach(id -> children.get(id).process.toHandle().destroyForcibly());
+        for (int id : ids) {
+            assertThat(children.get(id).process.waitFor())
+                    .as("exit code of node %d", id)
+                    .isEqualTo(KILLED_BY_SIGNAL_9);
+        }
+    }
+
+    /** Makes the kernel refuse the node's writes beyond this offset of any file. */
+    void limitFileSize(int id, int bytes) throws IOException, InterruptedException {
+        Process prlimit = new ProcessBuilder(
+                        "prlimit", "--pid=" + children.get(id).process.pid(), "--fsize=" + bytes)
+                .start();
+        assertThat(prlimit.waitFor()).as("exit code of prlimit").isZero();
+    }
+
+    /** The line that the node's current process sends unasked under this id. */
+    CompletableFuture<String> notice(int id, String name) {
+        return children.get(id).reply(name);
+    }
+
+    String ask(int id, String request) {
+        return ask(() -> id, request);
+    }
+
+    /** Repeats a request until one of the chosen nodes reports success. */
+    String ask(Supplier<Integer> nodes, String request) {
+        long start = System.nanoTime();
+        while (true) {
+            String reply = children.get(nodes.get()).send(Long.toString(requests.incrementAndGet()), request);
+            if (reply.startsWith("ok ")) {
+                return reply.substring("ok ".length());
+            }
+            if (System.nanoTime() - start > PATIENCE.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                throw new AssertionError(request + ": " + reply);
+            }
+            LockSupport.parkNanos(
+                    Duration.ofMillis(reply.equals(Child.EXITED) ? 1 : 20).toNanos());
+        }
+    }
+
+    String logTails() throws IOException {
+        StringBuilder tails = new StringBuilder();
+        for (int id : children.keySet()) {
+            String log = Files.readString(log(id));
+            tails.append("\nnode ").append(id).append(":\n").append(log.substring(Math.max(0, log.length() - 4000)));
+        }
+        return tails.toString();
+    }
+
+    private Path log(int id) {
+        return directory.resolve("node-" + id + ".log");
+    }
+
+    @Override
+    public void close() {
+        children.values()
+                .forEach(child -> child.process.destroyForcibly().onExit().join());
+    }
+
+    private static final class Child {
+
+        static final String EXITED = "exited";
+
+        final Process process;
+        private final Map<String, CompletableFuture<String>> replies = new ConcurrentHashMap<>();
+
+        Child(Process process) {
+            this.process = process;
+            Thread reader = new Thread(this::readReplies, "replies-" + process.pid());
+            reader.setDaemon(true);
+            reader.start();
+        }
+
+        private void readReplies() {
+            for (Scanner lines = new Scanner(process.getInputStream(), UTF_8); lines.hasNextLine(); ) {
+                String[] words = lines.nextLine().split(" ", 2);
+                reply(words[0]).complete(words[words.length - 1]);
+            }
+            replies.values().forEach(reply -> reply.complete(EXITED));
+        }
+
+        CompletableFuture<String> reply(String id) {
+            return replies.computeIfAbsent(id, absent -> new CompletableFuture<>());
+        }
+
+        String send(String id, String request) {
+            CompletableFuture<String> reply = reply(id);
+            try {
+                process.getOutputStream().write((id + " " + request + "\n").getBytes(UTF_8));
+                process.getOutputStream().flush();
+                return reply.completeOnTimeout("timed out", 500, TimeUnit.MILLISECONDS)
+                        .join();
+            } catch (IOException e) {
+                return EXITED;
+            } finally {
+                replies.remove(id);
+            }
+        }
+    }
+}
