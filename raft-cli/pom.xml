@@ -12,10 +12,24 @@
   <name>Balsa command line</name>
   <description>balsa.jar, the operator tool for any Balsa service</description>
 
+  <properties>
+    <executable.name>balsa</executable.name>
+    <executable.main>io.balsa.raft.cli.BalsaMain</executable.main>
+    <!-- A program: its Java types are not API. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-remote</artifactId>
+      <exclusions>
+        <!-- Only RaftEndpoint and RaftClient need it. -->
+        <exclusion>
+          <groupId>org.eclipse.jetty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -30,4 +44,13 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>

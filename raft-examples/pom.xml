@@ -39,6 +39,21 @@
       <artifactId>raft-transport-http</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-remote</artifactId>
+      <exclusions>
+        <!-- Only RaftEndpoint and RaftClient need it. -->
+        <exclusion>
+          <groupId>org.eclipse.jetty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-cli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

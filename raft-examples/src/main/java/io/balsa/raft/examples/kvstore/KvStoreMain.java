@@ -1,18 +1,19 @@
 package io.balsa.raft.examples.kvstore;
 
-import io.balsa.raft.examples.kvstore.cli.AdminCommands;
+import io.balsa.raft.cli.admin.AdminCommands;
+import io.balsa.raft.cli.admin.MembersCommand;
+import io.balsa.raft.cli.admin.StatusCommand;
+import io.balsa.raft.cli.common.CommandLines;
+import io.balsa.raft.cli.common.CompletionCommand;
+import io.balsa.raft.cli.doctor.DoctorCommand;
+import io.balsa.raft.cli.doctor.EventsCommand;
+import io.balsa.raft.cli.store.ForceMembershipCommand;
+import io.balsa.raft.cli.store.LogCommand;
+import io.balsa.raft.cli.store.RestoreCommand;
 import io.balsa.raft.examples.kvstore.cli.ClientCommands;
-import io.balsa.raft.examples.kvstore.cli.CommandLines;
-import io.balsa.raft.examples.kvstore.cli.CompletionCommand;
 import io.balsa.raft.examples.kvstore.cli.KvCommandLine;
-import io.balsa.raft.examples.kvstore.cli.MembersCommand;
 import io.balsa.raft.examples.kvstore.cli.ServerCommand;
-import io.balsa.raft.examples.kvstore.cli.StatusCommand;
 import io.balsa.raft.examples.kvstore.demo.DemoCommand;
-import io.balsa.raft.examples.kvstore.ops.DoctorCommand;
-import io.balsa.raft.examples.kvstore.ops.EventsCommand;
-import io.balsa.raft.examples.kvstore.ops.ForceMembershipCommand;
-import io.balsa.raft.examples.kvstore.ops.LogCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -69,7 +70,10 @@ import picocli.CommandLine.Spec;
             AdminCommands.Prioritize.class,
             AdminCommands.Transfer.class,
             AdminCommands.Features.class,
+            AdminCommands.Upgrade.class,
             AdminCommands.Snapshot.class,
+            AdminCommands.Backup.class,
+            RestoreCommand.class,
             LogCommand.class,
             ForceMembershipCommand.class,
             DemoCommand.class,

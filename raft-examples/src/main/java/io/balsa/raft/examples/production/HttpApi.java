@@ -9,6 +9,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.examples.HttpListener;
 import io.balsa.raft.examples.metrics.MicrometerBridge;
 import io.balsa.raft.text.Endpoint;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -37,11 +38,11 @@ final class HttpApi implements AutoCloseable {
     private final MicrometerBridge bridge;
     private final JsonMapper json = new JsonMapper();
     private final ExecutorService threads = Executors.newFixedThreadPool(16);
-    private final HttpServer server;
+    private final HttpListener listener;
 
-    private HttpApi(RaftNode node, HttpServer server) {
+    private HttpApi(RaftNode node, HttpListener listener) {
         this.node = node;
-        this.server = server;
+        this.listener = listener;
         this.bridge = new MicrometerBridge(node, registry);
     }
 
@@ -51,16 +52,16 @@ final class HttpApi implements AutoCloseable {
         if (endpoint.isHttps()) {
             throw new IllegalArgumentException("clients are served plain HTTP, not at " + address);
         }
-        HttpApi api = new HttpApi(node, HttpServer.create(endpoint.toSocketAddress(), 0));
-        api.server.createContext("/numbers", handler("POST", api::number));
-        api.server.createContext("/health", handler("GET", api::health));
-        api.server.createContext("/metrics", handler("GET", api::metrics));
-        api.server.setExecutor(api.threads);
+        HttpApi api = new HttpApi(node, HttpListener.bind(HttpServer.create(), endpoint));
+        api.listener.server().createContext("/numbers", handler("POST", api::number));
+        api.listener.server().createContext("/health", handler("GET", api::health));
+        api.listener.server().createContext("/metrics", handler("GET", api::metrics));
+        api.listener.server().setExecutor(api.threads);
         return api;
     }
 
     void start() {
-        server.start();
+        listener.start();
     }
 
     /** The outcome says what the client may do: ask again, or accept that a number may be left out. */
@@ -132,6 +133,6 @@ final class HttpApi implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        server.stop(0);
+        listener.close();
     }
 }

@@ -2,13 +2,14 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.event.EventLogConfig;
-import io.balsa.raft.examples.kvstore.cli.ExitCode;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.examples.kvstore.server.PeerSecurity;
 import io.balsa.raft.examples.kvstore.server.Peers;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
+import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.text.Endpoint;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -151,7 +152,7 @@ class ArgumentsTest {
 
         assertThat(parsed(server, "--snapshot-bytes", "64MiB")).isEqualTo(64L << 20);
         assertThat(parsed(server, "--snapshot-every", "10_000")).isEqualTo(10_000L);
-        assertThat(HttpUrls.parseList("a:1, HTTP://b:2/ https://c"))
+        assertThat(ServerUrls.parseList("a:1, HTTP://b:2/ https://c"))
                 .hasToString("[http://a:1, http://b:2, https://c:443]");
         assertThat(Peers.parse("1=a:1, 2 = https://b:2").addresses()).hasToString("{1=http://a:1, 2=https://b:2}");
     }
@@ -214,7 +215,8 @@ class ArgumentsTest {
                 "c",
                 peers,
                 joins,
-                new ServerSettings.Ports(Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity()),
+                new ServerSettings.Ports(
+                        Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,
                 new ServerSettings.Timing(Duration.ofSeconds(1), Duration.ofMillis(100)),
                 new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),

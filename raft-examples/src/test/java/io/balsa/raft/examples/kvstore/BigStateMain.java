@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.kvstore;
 
-import io.balsa.raft.examples.kvstore.cli.CommandLines;
+import io.balsa.raft.cli.common.CommandLines;
 import io.balsa.raft.examples.kvstore.cli.ServerCommand;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;

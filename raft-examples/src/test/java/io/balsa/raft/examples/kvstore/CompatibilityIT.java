@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.HttpAnswer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -279,9 +279,9 @@ class CompatibilityIT {
     }
 
     private JsonNode request(String method, String path, String body) {
-        KvClient.Answer answer = client.ask(method, path, body.getBytes(UTF_8));
+        HttpAnswer answer = client.ask(method, path, body.getBytes(UTF_8));
         assertThat(answer.status()).as("%s %s", method, path).isEqualTo(200);
-        return Json.readObject(answer.body().toArray());
+        return answer.json();
     }
 
     private void run(Path jar, String... arguments) throws IOException, InterruptedException {

@@ -2,10 +2,10 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.kvstore.cli.ExitCode;
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,8 @@ class KvAdminIT {
         assertRefused("ALREADY_A_MEMBER", "add", "3", "http://127.0.0.1:1");
         operator.done("POST", "/admin/members/3/promote", java.util.Map.of());
         assertRefused("ALREADY_A_VOTER", "promote", "3");
-        JsonNode members = Json.readObject(command("members", "--json").out().getBytes(StandardCharsets.UTF_8));
+        JsonNode members =
+                StrictJson.readObject(command("members", "--json").out().getBytes(StandardCharsets.UTF_8));
         assertThat(members.path("members")).hasSize(3);
         assertThat(command("members").out()).contains(", the leader").contains(address);
         assertRefused("MEMBERSHIP_HAS_CHANGED", "demote", "3", "--if-index", "1");
@@ -151,7 +152,7 @@ class KvAdminIT {
         assertThat(doubtful.err()).contains("may lose acknowledged writes").contains("add --yes");
         Jar.Run done = Jar.run(directory, with(command, "--yes", "--json"));
         assertThat(done.err()).isEmpty();
-        JsonNode answer = Json.readObject(done.out().getBytes(StandardCharsets.UTF_8));
+        JsonNode answer = StrictJson.readObject(done.out().getBytes(StandardCharsets.UTF_8));
         assertThat(answer.path("before")).hasSize(3);
         assertThat(answer.path("after")).hasSize(1);
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.HttpAnswer;
 import java.io.File;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -98,9 +98,9 @@ class KvBigStateIT {
     private static void takeSnapshot(LocalCluster cluster, long id) {
         long begun = System.nanoTime();
         KvClient client = new KvClient(List.of(cluster.client(id)), PATIENCE, KvClient.UnknownOutcome.FAIL);
-        KvClient.Answer answer = client.administer(cluster.client(id), "POST", "/admin/snapshot");
+        HttpAnswer answer = client.admin().http().sendTo(cluster.client(id), "POST", "/admin/snapshot");
         assertThat(answer.status()).as("the snapshot of server %d", id).isEqualTo(200);
-        JsonNode taken = Json.readObject(answer.body().toArray());
+        JsonNode taken = answer.json();
         assertThat(taken.path("bytes").asLong()).isGreaterThanOrEqualTo(STATE_BYTES);
         say("snapshot of server " + id + ": " + taken.path("bytes").asLong() + " bytes in " + secondsSince(begun)
                 + " s");

@@ -3,10 +3,10 @@ package io.balsa.raft.examples.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.raft.cli.doctor.Doctor;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
-import io.balsa.raft.examples.kvstore.ops.Doctor;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.balsa.raft.examples.kvstore.cli.ExitCode;
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.text.Endpoint;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -115,7 +115,10 @@ class KvOverloadIT {
                     .firstValue("Location")
                     .ifPresent(place -> leader = URI.create(place.substring(0, place.indexOf("/kv/"))));
             return response.statusCode() == 503
-                    ? "503 " + Json.readObject(response.body()).path("error").asString()
+                    ? "503 "
+                            + StrictJson.readObject(response.body())
+                                    .path("error")
+                                    .asString()
                     : "" + response.statusCode();
         } catch (IOException e) {
             return e.getClass().getSimpleName();

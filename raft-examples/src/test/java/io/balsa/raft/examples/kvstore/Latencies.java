@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class Latencies implements AutoCloseable {
             try {
                 client.put("small-" + next.incrementAndGet() % 1000, value);
                 nanos.add(System.nanoTime() - begun);
-            } catch (KvClientException e) {
+            } catch (HttpCallException e) {
                 failures.add(String.valueOf(e.getMessage()));
             }
             java.util.concurrent.locks.LockSupport.parkNanos(PAUSE_NANOS);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.examples.kvstore.PageDriver.Look;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.server.ServerPage;
+import io.balsa.raft.remote.live.ServerPage;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.text.Durations;
 import java.io.IOException;
 import java.net.URI;
@@ -185,8 +186,8 @@ final class OperatedCluster {
             if (!down.contains(id)) {
                 out.append("\n  members: ").append(attempt(() -> view(id).toString()));
                 out.append("\n  health: ")
-                        .append(attempt(
-                                () -> client.health(processes.client(id)).toString()));
+                        .append(attempt(() ->
+                                client.admin().health(processes.client(id)).toString()));
             }
             if (Files.exists(processes.logOf(id))) {
                 out.append(tail(new String(Files.readAllBytes(processes.logOf(id)), UTF_8)
@@ -234,7 +235,7 @@ final class OperatedCluster {
     private long currentLeader() {
         long leader = processes.leader();
         if (leader == 0) {
-            throw new KvClientException(Outcome.NOT_APPLIED, "no node leads");
+            throw new HttpCallException(Outcome.NOT_APPLIED, "no node leads");
         }
         return leader;
     }
@@ -243,11 +244,15 @@ final class OperatedCluster {
         client.beginWith(processes.client(currentLeader()));
         String outcome = method + " " + path + " " + body + ": "
                 + attempt(() -> {
-                    KvClient.Answer answer = client.administer(
-                            method,
-                            path,
-                            body.isEmpty() ? new byte[0] : Json.write(body).toArray());
-                    String reply = new String(answer.body().toArray(), UTF_8);
+                    HttpAnswer answer = client.admin()
+                            .http()
+                            .sendLongRunning(
+                                    method,
+                                    path,
+                                    body.isEmpty()
+                                            ? new byte[0]
+                                            : Json.write(body).toArray());
+                    String reply = new String(answer.body(), UTF_8);
                     assertThat(answer.status())
                             .as("%s %s: %s", method, path, reply)
                             .isIn(200, 409);
@@ -279,7 +284,7 @@ final class OperatedCluster {
     }
 
     private JsonNode view(long id) {
-        return client.members(processes.client(id));
+        return client.admin().members(processes.client(id));
     }
 
     private String address(long id) {
@@ -316,7 +321,7 @@ final class OperatedCluster {
     private static String attempt(Supplier<String> call) {
         try {
             return call.get();
-        } catch (KvClientException e) {
+        } catch (HttpCallException e) {
             return e.getMessage();
         }
     }

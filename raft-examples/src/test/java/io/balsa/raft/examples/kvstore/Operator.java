@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -89,11 +90,13 @@ final class Operator {
         LocalCluster.await(PATIENCE, () -> {
             long leader = awaitLeader();
             KvClient client = new KvClient(List.of(cluster.client(leader)), PATIENCE, KvClient.UnknownOutcome.FAIL);
-            KvClient.Answer answer = client.administer(
-                    method,
-                    path,
-                    body.isEmpty() ? new byte[0] : Json.write(body).toArray());
-            JsonNode json = Json.readObject(answer.body().toArray());
+            HttpAnswer answer = client.admin()
+                    .http()
+                    .sendLongRunning(
+                            method,
+                            path,
+                            body.isEmpty() ? new byte[0] : Json.write(body).toArray());
+            JsonNode json = answer.json();
             last.set(answer.status() + " " + json);
             if (answer.status() == 200) {
                 result.add(json);
@@ -142,14 +145,14 @@ final class Operator {
     private JsonNode membersAt(long server) {
         KvClient client =
                 new KvClient(List.of(cluster.client(server)), Duration.ofSeconds(5), KvClient.UnknownOutcome.FAIL);
-        return client.members(cluster.client(server)).path("members");
+        return client.admin().members(cluster.client(server)).path("members");
     }
 
     /** A number out of what a server tells about itself; -1 if it does not answer just now. */
     long stat(long id, String name) {
         try {
             return cluster.stats(id).path(name).asLong(-1);
-        } catch (KvClientException e) {
+        } catch (HttpCallException e) {
             return -1;
         }
     }

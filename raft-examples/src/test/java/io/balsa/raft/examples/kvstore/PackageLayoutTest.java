@@ -24,11 +24,10 @@ final class PackageLayoutTest {
                         "live", List.of(),
                         "protocol", List.of("state"),
                         "client", List.of("state", "protocol"),
-                        "http", List.of("state", "live", "protocol"),
-                        "server", List.of("state", "live", "protocol", "client", "http"),
-                        "cli", List.of("state", "protocol", "client", "server"),
-                        "ops", List.of("protocol", "client", "server", "cli"),
-                        "demo", List.of("live", "protocol", "client", "server", "cli")));
+                        "http", List.of("state", "protocol"),
+                        "server", List.of("state", "protocol", "http"),
+                        "cli", List.of("state", "protocol", "client", "http", "server"),
+                        "demo", List.of("protocol", "client", "server", "cli")));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.HttpAnswer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,9 +38,9 @@ final class ReadBack {
         String next = "";
         do {
             String after = next.isEmpty() ? "" : "&after=" + HttpUrls.encodeKey(next);
-            KvClient.Answer answer = client.ask("GET", scan + after, new byte[0]);
+            HttpAnswer answer = client.ask("GET", scan + after, new byte[0]);
             assertThat(answer.status()).isEqualTo(200);
-            JsonNode page = Json.readObject(answer.body().toArray());
+            JsonNode page = answer.json();
             page.path("entries")
                     .forEach(entry -> found.put(
                             entry.path("key").asString(), entry.path("value").asString("(not text)")));

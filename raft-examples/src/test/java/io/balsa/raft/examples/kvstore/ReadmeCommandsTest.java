@@ -2,8 +2,8 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.kvstore.http.AdminRoute;
 import io.balsa.raft.examples.kvstore.http.Route;
+import io.balsa.raft.remote.admin.AdminApi;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -66,9 +66,8 @@ class ReadmeCommandsTest {
             Matcher address = ADDRESS.matcher(request);
             assertThat(address.find()).as(request).isTrue();
             URI target = URI.create(address.group(1));
-            boolean known = AdminRoute.leadsTo(target)
-                    ? AdminRoute.of(target).kind().knows(verb)
-                    : Route.of(target).knows(verb);
+            boolean known = AdminApi.supports(verb, Route.pathOf(target))
+                    || Route.of(target).knows(verb);
             assertThat(known).as(request).isTrue();
         }
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.testkit.linearizability.History;
 import io.balsa.raft.testkit.linearizability.LinearizabilityChecker;
 import io.balsa.raft.testkit.linearizability.RegisterModel;
@@ -130,8 +130,8 @@ final class RecordedLoad implements AutoCloseable {
         long id = invoked(name, input);
         try {
             completed(id, input, send(now.client(), input));
-        } catch (KvClientException e) {
-            if (e.isAnswered()) {
+        } catch (HttpCallException e) {
+            if (e.status() != 0) {
                 throw new AssertionError(input + ": " + e.getMessage(), e);
             }
             failed(id, input, e);
@@ -176,7 +176,7 @@ final class RecordedLoad implements AutoCloseable {
         }
     }
 
-    private synchronized void failed(long id, Input input, KvClientException error) {
+    private synchronized void failed(long id, Input input, HttpCallException error) {
         lastError = error.getMessage();
         if (input instanceof Get || error.outcome() == Outcome.NOT_APPLIED) {
             history.failed(id);

@@ -105,4 +105,19 @@ public record StallingDisk(Disk disk, Path switchFile) implements Disk {
     public String toString() {
         return disk.toString();
     }
+
+    @Override
+    public boolean linkFrom(Path source, String name) throws IOException {
+        return disk.linkFrom(source, name);
+    }
+
+    @Override
+    public boolean linkTo(String name, Path target) throws IOException {
+        return disk.linkTo(name, target);
+    }
+
+    @Override
+    public Optional<Object> fileKey(String name) throws IOException {
+        return disk.fileKey(name);
+    }
 }

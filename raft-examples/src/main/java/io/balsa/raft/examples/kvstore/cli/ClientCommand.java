@@ -1,9 +1,13 @@
 package io.balsa.raft.examples.kvstore.cli;
 
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -59,14 +63,21 @@ abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
+    final KvClient client(UnknownOutcome unknownOutcome) {
+        if (options.group() != 0) {
+            throw new ParameterException(spec.commandLine(), "the store has only group 0");
+        }
+        return new KvClient(options.client(), unknownOutcome);
+    }
+
     /** Reads, or writes what must not be written twice. */
-    final KvClient.Answer ask(String method, String path, byte[] body) {
-        return options.client(UnknownOutcome.FAIL).ask(method, path, body);
+    final HttpAnswer ask(String method, String path, byte[] body) {
+        return client(UnknownOutcome.FAIL).ask(method, path, body);
     }
 
     /** The answer to a success; anything else is a failure that says why. */
-    static JsonNode successOf(KvClient.Answer answer) throws CommandFailure {
-        JsonNode body = Json.readObject(answer.body().toArray());
+    static JsonNode successOf(HttpAnswer answer) throws CommandFailure {
+        JsonNode body = answer.json();
         if (answer.status() != 200) {
             throw new CommandFailure(
                     ExitCode.FAILED, body.path("error").asString("the server answered " + answer.status()));
@@ -76,7 +87,7 @@ abstract class ClientCommand implements Callable<Integer> {
 
     final void print(Object json, String text) {
         if (asJson) {
-            out().println(Json.line(json));
+            out().println(StrictJson.line(json));
         } else if (!text.isEmpty()) {
             out().println(text);
         }

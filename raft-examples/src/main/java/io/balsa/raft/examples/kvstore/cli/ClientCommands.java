@@ -1,10 +1,13 @@
 package io.balsa.raft.examples.kvstore.cli;
 
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
+import io.balsa.raft.remote.admin.HttpAnswer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +72,7 @@ public final class ClientCommands {
         public Integer call() throws CommandFailure {
             oneOf(value != null, file != null, "a put needs VALUE or --file, and not both");
             String path = path(ttl == null ? "" : "?ttlMillis=" + ttl.toMillis());
-            print(successOf(options.client(retry.unknownOutcome()).ask("PUT", path, value())), "");
+            print(successOf(client(retry.unknownOutcome()).ask("PUT", path, value())), "");
             return ExitCode.OK;
         }
 
@@ -94,7 +97,7 @@ public final class ClientCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            Optional<byte[]> value = options.client(UnknownOutcome.FAIL).get(checkedKey());
+            Optional<byte[]> value = client(UnknownOutcome.FAIL).get(checkedKey());
             if (value.isEmpty()) {
                 throw noSuchKey();
             }
@@ -136,7 +139,7 @@ public final class ClientCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            JsonNode answer = successOf(options.client(retry.unknownOutcome()).ask("DELETE", path(""), new byte[0]));
+            JsonNode answer = successOf(client(retry.unknownOutcome()).ask("DELETE", path(""), new byte[0]));
             print(answer, answer.path("existed").asBoolean(true) ? "deleted" : "was absent");
             return ExitCode.OK;
         }
@@ -171,9 +174,9 @@ public final class ClientCommands {
             Map<String, @Nullable String> body = new LinkedHashMap<>();
             body.put("expect", expectation.expect);
             body.put("value", value);
-            KvClient.Answer answer = ask("POST", path("/cas"), Json.write(body).toArray());
+            HttpAnswer answer = ask("POST", path("/cas"), Json.write(body).toArray());
             if (answer.status() == 409) {
-                JsonNode mismatch = Json.readObject(answer.body().toArray());
+                JsonNode mismatch = answer.json();
                 throw new CommandFailure(ExitCode.FAILED, "nothing was changed: " + describe(mismatch));
             }
             print(successOf(answer), "");
@@ -215,8 +218,8 @@ public final class ClientCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            KvClient.Answer answer = ask("GET", path("/ttl"), NOTHING);
-            boolean exists = !answer.isAbsent();
+            HttpAnswer answer = ask("GET", path("/ttl"), NOTHING);
+            boolean exists = !KvClient.isAbsent(answer);
             if (exists) {
                 successOf(answer);
             }
@@ -256,8 +259,8 @@ public final class ClientCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            KvClient.Answer answer = ask("GET", path("/ttl"), NOTHING);
-            if (answer.isAbsent()) {
+            HttpAnswer answer = ask("GET", path("/ttl"), NOTHING);
+            if (KvClient.isAbsent(answer)) {
                 throw noSuchKey();
             }
             JsonNode json = successOf(answer);

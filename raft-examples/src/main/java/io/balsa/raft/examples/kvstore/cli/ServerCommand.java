@@ -1,18 +1,21 @@
 package io.balsa.raft.examples.kvstore.cli;
 
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.CommandLines;
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogConfig;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.PeerSecurity;
 import io.balsa.raft.examples.kvstore.server.Peers;
-import io.balsa.raft.examples.kvstore.server.ServerPage;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.Ports;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.Serving;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.SnapshotSettings;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.Timing;
-import io.balsa.raft.examples.kvstore.server.StartupException;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.remote.live.ServerPage;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Sizes;
 import java.io.IOException;
@@ -155,6 +158,9 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private PeerSecurity security = new PeerSecurity();
 
+    @Mixin
+    private final ClientSecurity clientSecurity = new ClientSecurity();
+
     @Option(names = "--stop-with-stdin", hidden = true, description = "Stop when standard input ends.")
     private boolean stopWithStdin;
 
@@ -173,7 +179,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws CommandFailure, StartupException {
+    public Integer call() throws CommandFailure {
         if (System.getProperty("kvstore.log.level") == null) {
             System.setProperty("kvstore.log.level", "INFO"); // an operator wants to see leaders come and go
         }
@@ -187,7 +193,7 @@ public final class ServerCommand implements Callable<Integer> {
             String answers = server.clientAddress().toString();
             out.println(
                     json
-                            ? Json.line(Map.of("id", id, "cluster", cluster, "clients", answers))
+                            ? StrictJson.line(Map.of("id", id, "cluster", cluster, "clients", answers))
                             : "server " + id + " of cluster '" + cluster + "' answers clients at " + answers);
             if (page && !json) {
                 out.println("the live page is at " + answers + ServerPage.PATH);
@@ -213,7 +219,7 @@ public final class ServerCommand implements Callable<Integer> {
                     cluster,
                     overrides == null ? Peers.parse(peers) : Peers.parse(peers).withOverrides(overrides),
                     join,
-                    new Ports(listen, http, security),
+                    new Ports(listen, http, security, clientSecurity),
                     data,
                     timing,
                     snapshots,

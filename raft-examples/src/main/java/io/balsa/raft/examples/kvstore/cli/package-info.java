@@ -1,3 +1,3 @@
-/** The server, client and admin commands. */
+/** The server command and the commands for keys. The operator commands come from raft-cli. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.examples.kvstore.cli;

@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore.demo;
 
-import io.balsa.raft.examples.kvstore.cli.ExitCode;
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -68,7 +68,7 @@ public final class DemoCommand implements Callable<Integer> {
             }
         }
         if (json) {
-            spec.commandLine().getOut().println(Json.line(Map.of("everyCheckHeld", held)));
+            spec.commandLine().getOut().println(StrictJson.line(Map.of("everyCheckHeld", held)));
         }
         return held ? ExitCode.OK : ExitCode.FAILED;
     }

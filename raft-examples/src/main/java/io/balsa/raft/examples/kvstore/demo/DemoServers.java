@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.kvstore.demo;
 
-import io.balsa.raft.examples.kvstore.live.Controls.RefusedException;
+import io.balsa.raft.remote.live.Controls.RefusedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

@@ -1,14 +1,15 @@
 package io.balsa.raft.examples.kvstore.demo;
 
 import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.examples.HttpListener;
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
-import io.balsa.raft.examples.kvstore.live.Controls;
-import io.balsa.raft.examples.kvstore.live.LivePage;
-import io.balsa.raft.examples.kvstore.live.LiveStream;
-import io.balsa.raft.examples.kvstore.live.NodeWatch;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.examples.kvstore.server.ServerPage;
+import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.live.Controls;
+import io.balsa.raft.remote.live.LivePage;
+import io.balsa.raft.remote.live.LiveStream;
+import io.balsa.raft.remote.live.NodeWatch;
+import io.balsa.raft.remote.live.ServerPage;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -38,7 +39,7 @@ final class LiveDemo implements Controls, AutoCloseable {
 
     private static final int THREADS = 16;
 
-    private final HttpServer http;
+    private final HttpListener http;
     private final ExecutorService threads =
             Executors.newFixedThreadPool(THREADS, task -> new Thread(task, "kv-live-http"));
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -48,7 +49,7 @@ final class LiveDemo implements Controls, AutoCloseable {
     private final List<StreamRelay> relays = new ArrayList<>();
     private Optional<SteadyLoad> load = Optional.empty();
 
-    private LiveDemo(HttpServer http, DemoServers servers) {
+    private LiveDemo(HttpListener http, DemoServers servers) {
         this.http = http;
         this.servers = servers;
         this.client = new KvClient(servers.clients(), WRITE_WITHIN, KvClient.UnknownOutcome.FAIL);
@@ -61,11 +62,11 @@ final class LiveDemo implements Controls, AutoCloseable {
      */
     static LiveDemo start(Endpoint address, Path directory) throws IOException {
         HttpUrls.requirePlain("--serve", address);
-        HttpServer http = HttpServer.create(address.toSocketAddress(), 0);
         LocalCluster.Options options = LocalCluster.Options.of(SERVERS, ELECTION_TIMEOUT)
                 .withProgram(MAIN_CLASS)
                 .withExtras("--ui");
         LocalCluster cluster = new LocalCluster(directory, System.getProperty("java.class.path"), options);
+        HttpListener http = HttpListener.bind(HttpServer.create(), address);
         LiveDemo demo = new LiveDemo(http, new DemoServers(cluster, SERVERS));
         try {
             demo.begin();
@@ -84,14 +85,14 @@ final class LiveDemo implements Controls, AutoCloseable {
         }
         servers.startAll(this::showServers); // now that nothing they tell is missed
         showServers();
-        http.setExecutor(threads);
-        http.createContext("/", LivePage.with(this, stream));
+        http.server().setExecutor(threads);
+        http.server().createContext("/", LivePage.with(this, stream));
         http.start();
     }
 
     /** Where the page is. */
     URI address() {
-        InetSocketAddress bound = http.getAddress();
+        InetSocketAddress bound = http.server().getAddress();
         String host = bound.getAddress().isAnyLocalAddress()
                 ? "localhost"
                 : bound.getAddress().getHostAddress();
@@ -155,7 +156,7 @@ final class LiveDemo implements Controls, AutoCloseable {
             Map<String, Object> done = Map.of("key", key, "value", value, "index", index, "duration", millis);
             tell(0, "written", Instant.now(), done);
             return done;
-        } catch (KvClientException e) {
+        } catch (HttpCallException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
         }
     }
@@ -187,7 +188,7 @@ final class LiveDemo implements Controls, AutoCloseable {
         relays.forEach(StreamRelay::close);
         servers.close();
         stream.close();
-        http.stop(0);
+        http.close();
         threads.shutdownNow();
         closed.complete(null);
     }

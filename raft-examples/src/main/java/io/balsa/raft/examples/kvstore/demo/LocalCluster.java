@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -282,7 +282,7 @@ public final class LocalCluster implements AutoCloseable {
     private boolean answers(long id) {
         try {
             return stats(id).path("id").asLong(0) == id;
-        } catch (KvClientException e) {
+        } catch (HttpCallException e) {
             return false;
         }
     }
@@ -323,7 +323,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public JsonNode stats(long id) {
-        return prober.stats(client(id));
+        return prober.admin().status(client(id));
     }
 
     /** Ids of the servers that answer, with what they say. */

@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -49,7 +49,7 @@ final class SteadyLoad implements AutoCloseable {
             try {
                 String value = Long.toString(written);
                 client.put("load-" + number + "-" + written % KEYS, value.getBytes(StandardCharsets.UTF_8));
-            } catch (KvClientException e) {
+            } catch (HttpCallException e) {
                 // nobody could do it in time: what the page is there to show
             }
         }

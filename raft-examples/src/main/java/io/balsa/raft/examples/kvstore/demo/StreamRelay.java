@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.kvstore.demo;
 
-import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -59,7 +59,7 @@ final class StreamRelay implements AutoCloseable {
                 http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
             lines.filter(line -> line.startsWith(DATA))
                     .map(line -> line.substring(DATA.length()).getBytes(StandardCharsets.UTF_8))
-                    .forEach(json -> receiver.accept(Json.readObject(json)));
+                    .forEach(json -> receiver.accept(StrictJson.readObject(json)));
         } catch (IOException | UncheckedIOException e) {
             // the server has ended, or has not begun
         }

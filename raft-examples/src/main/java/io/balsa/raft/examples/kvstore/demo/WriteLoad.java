@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.client.KvClientException;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -57,8 +57,8 @@ public final class WriteLoad implements AutoCloseable {
             client.beginWith(servers.get(number % servers.size()));
             try {
                 client.put(key, value.getBytes(StandardCharsets.UTF_8));
-            } catch (KvClientException e) {
-                if (e.isAnswered()) {
+            } catch (HttpCallException e) {
+                if (e.status() != 0) {
                     unforeseen.add(e.toString());
                 }
                 continue; // not acknowledged, so nothing was promised

@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.remote.http.HttpProblem;
 import java.net.URI;
 
 /**
@@ -15,14 +16,14 @@ record Freshness(ReadPolicy policy, long minIndex) {
     static final String CONSISTENCY = "consistency";
 
     /** What the query asks for. Other parameters mean nothing here. */
-    static Freshness of(URI target) throws HttpProblem {
+    static Freshness of(URI target) {
         Query query = Query.of(target);
         return new Freshness(
                 policy(query.parameters().getOrDefault(CONSISTENCY, "linearizable")),
                 query.number("minIndex").orElse(0));
     }
 
-    private static ReadPolicy policy(String value) throws HttpProblem {
+    private static ReadPolicy policy(String value) {
         return switch (value) {
             case "linearizable" -> ReadPolicy.LINEARIZABLE;
             case "lease" -> ReadPolicy.LEASE;

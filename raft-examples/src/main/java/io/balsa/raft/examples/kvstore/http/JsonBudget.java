@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.http;
 
+import io.balsa.raft.remote.http.HttpProblem;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ final class JsonBudget {
      *
      * @return the amount to {@link #release}
      */
-    int reserve(long bytes) throws HttpProblem {
+    int reserve(long bytes) {
         if (bytes <= EXEMPT_BYTES) {
             return 0;
         }

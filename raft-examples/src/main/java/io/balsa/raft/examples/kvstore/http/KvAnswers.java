@@ -9,6 +9,8 @@ import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
 import io.balsa.raft.examples.kvstore.state.KvResult;
 import io.balsa.raft.examples.kvstore.state.KvSummary;
+import io.balsa.raft.remote.admin.json.Reply;
+import io.balsa.raft.remote.http.Response;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +40,7 @@ final class KvAnswers {
     }
 
     /** The answer to a command that was applied. */
-    static Reply written(KvCommand command, Applied applied) {
+    static Response written(KvCommand command, Applied applied) {
         KvResult result = KvCodec.decodeResult(applied.result());
         return switch (result.status()) {
             case DONE, ABSENT -> Reply.json(200, done(command, result, applied));
@@ -47,8 +49,8 @@ final class KvAnswers {
                 Json.putValue(actual, "actual", result.value());
                 yield Reply.json(409, actual);
             }
-            case REFUSED -> Reply.error(409, reasonIn(result));
-            case INVALID -> Reply.error(400, reasonIn(result));
+            case REFUSED -> Response.error(409, reasonIn(result));
+            case INVALID -> Response.error(400, reasonIn(result));
         };
     }
 

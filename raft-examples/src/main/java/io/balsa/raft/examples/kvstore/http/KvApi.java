@@ -6,16 +6,31 @@ import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvState;
 import io.balsa.raft.examples.kvstore.state.LogClock;
+import io.balsa.raft.examples.metrics.MicrometerBridge;
+import io.balsa.raft.remote.admin.AddressBook;
+import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.admin.HealthApi;
+import io.balsa.raft.remote.admin.json.Reply;
+import io.balsa.raft.remote.http.Caller;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.transport.http.LinkStatus;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,59 +53,100 @@ public final class KvApi {
     private final RaftNode node;
     private final KvState state;
     private final Duration deadline;
-    private final Redirects redirects;
+    private final AddressBook addresses;
     private final AdminApi admin;
     private final HealthApi health;
     private final LogClock clock;
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final MicrometerBridge bridge;
 
     /** An API to this node; no request waits for longer than {@code deadline}. */
     public KvApi(
-            RaftNode node, KvState state, Duration deadline, Redirects redirects, AdminApi admin, HealthApi health) {
+            RaftNode node,
+            KvState state,
+            Duration deadline,
+            AddressBook addresses,
+            Path data,
+            Supplier<List<LinkStatus>> links) {
         this.node = node;
         this.state = state;
         this.deadline = deadline;
-        this.redirects = redirects;
-        this.admin = admin;
-        this.health = health;
+        this.addresses = addresses;
+        Path downloads = Path.of(data.toAbsolutePath().normalize() + ".downloads");
+        this.admin = new AdminApi(group -> node, addresses, Optional.of(downloads));
+        this.health = new HealthApi(group -> node, addresses, links);
+        this.bridge = new MicrometerBridge(node, registry);
         this.clock = new LogClock(state::now);
     }
 
-    Reply handle(Request request) throws IOException {
-        try {
-            URI target = request.target();
-            if (AdminRoute.leadsTo(target)) {
-                return admin.handle(request);
-            }
-            Route route = Route.of(target);
-            if (!route.knows(request.method())) {
-                return Reply.error(405, "allowed methods: " + route.methods()).with("Allow", route.methods());
-            }
-            return switch (route.kind()) {
-                case STATS -> Reply.json(200, Json.stats(node));
-                case HEALTH -> health.health();
-                case LIVE -> health.live();
-                case READY -> health.ready();
-                case METRICS -> health.metrics();
-                case KEYS, SCAN, SIZE, STORE, TTL -> read(KvReads.of(route, request.target()), request);
-                case CAS, INCREMENT, EXPIRE, BATCH, FLUSH -> write(route, request);
-                case KEY ->
-                    request.method().equals("GET") || request.method().equals("HEAD")
-                            ? read(KvReads.of(route, request.target()), request)
-                            : write(route, request);
-            };
-        } catch (HttpProblem problem) {
-            return problem.status() == 503
-                    ? Reply.unavailable(problem.sentence())
-                    : Reply.error(problem.status(), problem.sentence());
+    Response handle(Request request) throws IOException {
+        if (Route.pathOf(request.target()).startsWith("/admin/")) {
+            return administer(request);
         }
+        Route route = Route.of(request.target());
+        if (!route.knows(request.method())) {
+            return Response.error(405, "allowed methods: " + route.methods()).with("Allow", route.methods());
+        }
+        Set<Right> rights = route.rights(request.method());
+        if (!rights.isEmpty()) {
+            request.require(rights);
+        }
+        return switch (route.kind()) {
+            case STATS -> health.stats(group(request));
+            case HEALTH -> health.health(group(request));
+            case LIVE -> health.live(0);
+            case READY -> health.ready(0);
+            case METRICS -> metrics();
+            case KEYS, SCAN, SIZE, STORE, TTL -> read(KvReads.of(route, request.target()), request);
+            case CAS, INCREMENT, EXPIRE, BATCH, FLUSH -> write(route, request);
+            case KEY ->
+                request.method().equals("GET") || request.method().equals("HEAD")
+                        ? read(KvReads.of(route, request.target()), request)
+                        : write(route, request);
+        };
     }
 
-    private Reply write(Route route, Request request) throws IOException, HttpProblem {
+    private Response administer(Request request) throws IOException {
+        Caller caller = request.require(AdminApi.INSPECT); // the admin API checks each operation's right
+        Query query = Query.of(request.target());
+        query.allowOnly(query.names()); // refuses repetitions
+        byte[] body = request.body(AdminApi.MAX_BODY_BYTES);
+        request.mayTakeLong();
+        return admin.handle(
+                new io.balsa.raft.remote.http.Request(
+                        request.exchange(), caller, group(request), query.parameters(), body),
+                Route.pathOf(request.target()));
+    }
+
+    private static int group(Request request) {
+        if (Query.of(request.target()).number("group").orElse(0) != 0) {
+            throw new HttpProblem(404, "the store has only group 0");
+        }
+        return 0;
+    }
+
+    private Response metrics() {
+        bridge.refresh();
+        return Response.of(
+                200,
+                "text/plain; version=0.0.4; charset=utf-8",
+                registry.scrape().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Response toLeader(NotLeaderException notLeader, URI target) {
+        String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
+        return addresses.toLeader(node.identity().node(), notLeader, target.getRawPath() + query);
+    }
+
+    private Response write(Route route, Request request) throws IOException {
         KvCommand command = KvRequests.command(route, request);
         URI target = request.target();
         boolean leads = node.status().isLeader();
         if (!leads && KvRequests.needsTime(command)) {
-            return redirects.toLeader(new NotLeaderException(node.status().leader()), target);
+            return toLeader(new NotLeaderException(node.status().leader()), target);
+        }
+        if (Set.of(Route.Kind.CAS, Route.Kind.INCREMENT, Route.Kind.BATCH).contains(route.kind())) {
+            request.require(Set.of(Right.READ)); // the reply may reveal stored values
         }
         request.reserveForJson(expectedAnswerBytes(command)); // a write cannot be refused once it is applied
         // Only the leader's clock counts. What is forwarded happens at the time that the log has reached.
@@ -108,7 +164,7 @@ public final class KvApi {
     }
 
     /** An estimate from this node's state. Looks values up only if the store has held large ones. */
-    private long expectedAnswerBytes(KvCommand command) throws HttpProblem {
+    private long expectedAnswerBytes(KvCommand command) {
         List<String> keys = KvAnswers.returnedKeys(command);
         long valueBytes = (long) keys.size() * state.maxValueBytes();
         if (valueBytes > JsonBudget.EXEMPT_BYTES) {
@@ -123,16 +179,16 @@ public final class KvApi {
         return items * KvAnswers.ITEM_BYTES + Math.min(valueBytes, KvCodec.MAX_VALUE_BYTES);
     }
 
-    private Reply writeFailed(@Nullable Throwable cause, URI target) {
+    private Response writeFailed(@Nullable Throwable cause, URI target) {
         if (cause instanceof NotLeaderException notLeader) {
-            return redirects.toLeader(notLeader, target);
+            return toLeader(notLeader, target);
         }
         if (cause instanceof ProposalRefusedException refused
                 && refused.reason() == ProposalRefusedException.Reason.TOO_LARGE) {
-            return Reply.error(413, String.valueOf(refused.getMessage()));
+            return Response.error(413, String.valueOf(refused.getMessage()));
         }
         if (cause instanceof RaftException failure && failure.outcome() == Outcome.NOT_APPLIED) {
-            return Reply.unavailable(String.valueOf(failure.getMessage()));
+            return Response.error(503, String.valueOf(failure.getMessage()));
         }
         if (!(cause instanceof RaftException)) {
             log.warn("Proposal failed unexpectedly", cause);
@@ -140,13 +196,13 @@ public final class KvApi {
         return Reply.outcomeUnknown();
     }
 
-    private <T> Reply read(KvReads<T> read, Request request) throws HttpProblem {
+    private <T> Response read(KvReads<T> read, Request request) {
         T found = query(Freshness.of(request.target()), () -> read.query().apply(state));
         request.reserveForJson(read.jsonBytes().applyAsLong(found));
         return read.answer().apply(found);
     }
 
-    private <T> T query(Freshness freshness, Supplier<T> query) throws HttpProblem {
+    private <T> T query(Freshness freshness, Supplier<T> query) {
         try {
             return await(node.read(freshness.policy(), freshness.minIndex(), query));
         } catch (ExecutionException e) {

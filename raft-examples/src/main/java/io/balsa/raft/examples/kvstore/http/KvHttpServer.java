@@ -3,19 +3,30 @@ package io.balsa.raft.examples.kvstore.http;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.balsa.raft.examples.kvstore.live.OwnOrigin;
+import com.sun.net.httpserver.HttpsServer;
+import io.balsa.raft.examples.HttpListener;
+import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.admin.OwnOrigin;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Caller;
+import io.balsa.raft.remote.http.Exchange;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.JdkExchange;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.text.Endpoint;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,10 +43,9 @@ public final class KvHttpServer implements AutoCloseable {
 
     private static final int MAX_THREADS = 128;
     private static final int MAX_QUEUED = 1024;
-    private static final int BACKLOG = 1024;
     private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(30);
     private static final Duration HANDLERS_FINISH_WITHIN = Duration.ofSeconds(2);
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int PIECE_BYTES = 32 << 10;
     private static final long MAX_DRAIN_BYTES = 64L << 20;
     private static final Duration MAX_DRAIN_TIME = Duration.ofSeconds(5);
     private static final int JSON_EXPANSION = 4;
@@ -44,13 +54,15 @@ public final class KvHttpServer implements AutoCloseable {
     private static final List<String> UNSUPPORTED_ON_WRITES =
             List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Content-Range");
 
-    private final HttpServer server;
+    private final HttpListener listener;
+    private final AccessControl access;
     private final RequestThreads pool;
     private final Semaphore room;
     private final JsonBudget jsonBudget;
 
-    private KvHttpServer(HttpServer server, RequestThreads pool, int roomBytes) {
-        this.server = server;
+    private KvHttpServer(HttpListener listener, AccessControl access, RequestThreads pool, int roomBytes) {
+        this.listener = listener;
+        this.access = access;
         this.pool = pool;
         this.room = new Semaphore(roomBytes);
         this.jsonBudget = new JsonBudget(roomBytes / JSON_EXPANSION);
@@ -61,31 +73,46 @@ public final class KvHttpServer implements AutoCloseable {
      *
      * @throws IOException if the port is taken
      */
-    public static KvHttpServer bind(Endpoint address) throws IOException {
-        return bind(address, MAX_REQUEST_TIME, Footprint.ofThisProcess().requestBytes());
+    public static KvHttpServer bind(Endpoint address, ClientSecurity security) throws IOException {
+        return bind(
+                address, security, MAX_REQUEST_TIME, Footprint.ofThisProcess().requestBytes());
     }
 
     /** For tests: a server that has less patience, and less room for bodies. */
-    public static KvHttpServer bind(Endpoint address, Duration requestLimit, int roomBytes) throws IOException {
-        HttpServer server = HttpServer.create(address.toSocketAddress(), BACKLOG);
+    public static KvHttpServer bind(Endpoint address, ClientSecurity security, Duration requestLimit, int roomBytes)
+            throws IOException {
+        Optional<SSLContext> tls = security.tls();
+        AccessControl access = security.access(address, tls);
+        HttpServer server = tls.isPresent() ? HttpsServer.create() : HttpServer.create();
+        tls.ifPresent(context -> ((HttpsServer) server).setHttpsConfigurator(JdkExchange.configurator(context)));
+        HttpListener listener = HttpListener.bind(server, address);
         RequestThreads pool = new RequestThreads(MAX_THREADS, requestLimit);
         server.setExecutor(pool);
-        return new KvHttpServer(server, pool, roomBytes);
+        return new KvHttpServer(listener, access, pool, roomBytes);
     }
 
     public int port() {
-        return server.getAddress().getPort();
+        return listener.server().getAddress().getPort();
     }
 
-    /** What is below this path, which ends with a slash, is answered by somebody else than the API. */
-    public void add(String path, HttpHandler handler) {
-        server.createContext(path, handler);
+    /** Serves a page below this path, which ends with a slash, to callers who may inspect the node. */
+    public void add(String path, HttpHandler page) {
+        listener.server().createContext(path, http -> {
+            Exchange exchange = new JdkExchange(http);
+            try {
+                access.authenticate(exchange).require(AdminApi.INSPECT, 0);
+            } catch (HttpProblem problem) {
+                problem.response().sendTo(exchange);
+                return;
+            }
+            page.handle(http);
+        });
     }
 
     /** Begins to answer. */
     public void start(KvApi api) {
-        server.createContext("/", exchange -> answer(api, exchange));
-        server.start();
+        listener.server().createContext("/", exchange -> answer(api, exchange));
+        listener.start();
     }
 
     /** Stops taking requests, lets those under way be answered, and ends all threads. */
@@ -100,78 +127,72 @@ public final class KvHttpServer implements AutoCloseable {
             pool.shutdownNow();
             Thread.currentThread().interrupt();
         }
-        server.stop(0); // not stop(n), which waits the full n seconds while any connection is open
+        listener.close();
     }
 
     private void answer(KvApi api, HttpExchange exchange) throws IOException {
         try (exchange;
                 Incoming request = new Incoming(exchange)) {
-            Optional<Reply> refusal = refusalByHeaders(exchange);
-            Reply reply = refusal.isPresent() ? refusal.get() : replyTo(api, request);
-            // Whoever gets an answer while he still sends may never see it, so the rest is read, within bounds.
-            send(exchange, drained(exchange.getRequestBody()) ? reply : reply.with("Connection", "close"));
+            send(request, replyTo(api, request));
         } catch (IOException e) {
             log.debug("Client disconnected: {}", e.toString());
             throw e; // only then does the JDK's server close the connection, too
         }
     }
 
-    private static Optional<Reply> refusalByHeaders(HttpExchange exchange) {
-        String method = exchange.getRequestMethod();
-        boolean writes = !method.equals("GET") && !method.equals("HEAD");
-        // An export is a GET, but takes a snapshot.
-        if ((writes || AdminRoute.isExport(exchange.getRequestURI())) && OwnOrigin.isCrossOrigin(exchange)) {
-            return Optional.of(Reply.error(403, "a web page of another origin may not change this server"));
-        }
-        return UNSUPPORTED_ON_WRITES.stream()
-                .filter(header -> writes && exchange.getRequestHeaders().containsKey(header))
-                .findFirst()
-                .map(header -> Reply.error(400, "the header " + header + " is not supported on writes"));
-    }
-
-    private Reply replyTo(KvApi api, Request request) throws IOException {
-        if (pool.getQueue().size() > MAX_QUEUED) {
-            return Reply.unavailable("this server's request queue is full");
-        }
-        try {
-            return api.handle(request);
-        } catch (RuntimeException e) {
-            log.error("Request failed unexpectedly", e);
-            return Reply.error(500, "internal error; see the server's log");
-        }
-    }
-
-    private void send(HttpExchange exchange, Reply reply) throws IOException {
-        reply.headers().forEach(exchange.getResponseHeaders()::set);
-        exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff"); // a value must not run as a script
-        if (reply.file().isPresent()) {
-            sendFile(exchange, reply, reply.file().get());
+    private static void checkHeaders(Exchange exchange) {
+        if (exchange.method().equals("GET") || exchange.method().equals("HEAD")) {
             return;
         }
-        boolean bodiless =
-                reply.body().length() == 0 || exchange.getRequestMethod().equals("HEAD");
-        exchange.sendResponseHeaders(
-                reply.status(), bodiless ? -1 : reply.body().length());
-        if (!bodiless) {
-            try (OutputStream out = exchange.getResponseBody()) {
-                reply.body().writeTo(out);
+        OwnOrigin.refuseCrossOrigin(exchange);
+        for (String header : UNSUPPORTED_ON_WRITES) {
+            if (exchange.header(header).isPresent()) {
+                throw new HttpProblem(400, "the header " + header + " is not supported on writes");
             }
         }
     }
 
-    private void sendFile(HttpExchange exchange, Reply reply, Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            exchange.sendResponseHeaders(reply.status(), Files.size(file));
-            try (OutputStream out = exchange.getResponseBody()) {
-                byte[] piece = new byte[PIECE_BYTES];
-                for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-                    out.write(piece, 0, count);
-                    pool.stillWorking(); // a client that takes a piece now and then is slow, but not gone
+    private Response replyTo(KvApi api, Request request) throws IOException {
+        if (pool.getQueue().size() > MAX_QUEUED) {
+            return Response.error(503, "this server's request queue is full");
+        }
+        try {
+            checkHeaders(request.exchange());
+            return api.handle(request);
+        } catch (HttpProblem problem) {
+            return problem.response();
+        } catch (RuntimeException e) {
+            log.error("Request failed unexpectedly", e);
+            return Response.error(500, "internal error; see the server's log");
+        }
+    }
+
+    private static void send(Incoming request, Response response) throws IOException {
+        try (Response.Body body = response.body()) {
+            request.madeProgress();
+            Response chunked = new Response(
+                            response.status(),
+                            response.headers(),
+                            response.length(),
+                            out -> body.writeTo(inChunks(out, request)))
+                    .with("X-Content-Type-Options", "nosniff"); // a value must not run as a script
+            // A client that is still sending may never see the response, so the rest is read, within bounds.
+            (drained(request.exchange().body()) ? chunked : chunked.with("Connection", "close"))
+                    .sendTo(request.exchange());
+        }
+    }
+
+    /** The JDK's server keeps a buffer of twice the largest write for each connection. */
+    private static OutputStream inChunks(OutputStream target, Incoming request) {
+        return new FilterOutputStream(target) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                for (int done = 0; done < length; done += PIECE_BYTES) {
+                    target.write(bytes, offset + done, Math.min(PIECE_BYTES, length - done));
+                    request.madeProgress();
                 }
             }
-        } finally {
-            Files.deleteIfExists(file);
-        }
+        };
     }
 
     /** A request on its way; when it is closed, the room that its body took is free again. */
@@ -180,6 +201,7 @@ public final class KvHttpServer implements AutoCloseable {
         private final HttpExchange exchange;
         private int taken;
         private int reserved;
+        private boolean takesLong;
 
         Incoming(HttpExchange exchange) {
             this.exchange = exchange;
@@ -196,7 +218,7 @@ public final class KvHttpServer implements AutoCloseable {
         }
 
         @Override
-        public byte[] body(int maxBytes) throws IOException, HttpProblem {
+        public byte[] body(int maxBytes) throws IOException {
             int most = mostBytes(maxBytes);
             if (!room.tryAcquire(most)) {
                 throw new HttpProblem(503, "too many request bytes are queued on this server");
@@ -221,15 +243,34 @@ public final class KvHttpServer implements AutoCloseable {
         }
 
         @Override
-        public void reserveForJson(long bytes) throws HttpProblem {
+        public void reserveForJson(long bytes) {
             jsonBudget.release(reserved);
             reserved = 0; // the next line may throw
             reserved = jsonBudget.reserve(bytes);
         }
 
         @Override
-        public void stillWorking() {
-            pool.stillWorking();
+        public Exchange exchange() {
+            return new JdkExchange(exchange);
+        }
+
+        @Override
+        public Caller require(Set<Right> anyOf) {
+            Caller caller = access.authenticate(exchange());
+            caller.require(anyOf, 0);
+            return caller;
+        }
+
+        @Override
+        public void mayTakeLong() {
+            takesLong = true;
+            pool.suspendLimit();
+        }
+
+        void madeProgress() {
+            if (takesLong) {
+                pool.stillWorking();
+            }
         }
 
         @Override

@@ -5,6 +5,9 @@ import io.balsa.raft.examples.kvstore.state.Glob;
 import io.balsa.raft.examples.kvstore.state.KeyScan;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
 import io.balsa.raft.examples.kvstore.state.KvState;
+import io.balsa.raft.remote.admin.json.Reply;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Response;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param answer makes an answer of that, in the thread of the request
  * @param jsonBytes about how many bytes of keys and values the answer converts to JSON
  */
-record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongFunction<T> jsonBytes) {
+record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLongFunction<T> jsonBytes) {
 
     /** How many keys are told at once: for more there is the scan. */
     static final int MAX_KEYS = 10_000;
@@ -32,18 +35,18 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongF
     private static final long MAX_PAGE_BYTES = 1 << 20;
     private static final long MAX_PAGE_LOOKS = 10_000;
 
-    private static final Reply ABSENT = Reply.error(404, HttpContract.NO_SUCH_KEY);
+    private static final Response ABSENT = Response.error(404, HttpContract.NO_SUCH_KEY);
 
     /** What a key holds, and the time of the log at which it did. */
     private record Found(KvEntry entry, long now) {}
 
     /** A read whose answer is short, or is not JSON. */
-    KvReads(Function<KvState, T> query, Function<T, Reply> answer) {
+    KvReads(Function<KvState, T> query, Function<T, Response> answer) {
         this(query, answer, found -> 0);
     }
 
     /** The read that a request to this place asks for. */
-    static KvReads<?> of(Route route, URI target) throws HttpProblem {
+    static KvReads<?> of(Route route, URI target) {
         Query query = Query.of(target);
         return switch (route.kind()) {
             case KEYS -> keys(match(query));
@@ -57,7 +60,9 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongF
 
     private static KvReads<?> value(String key) {
         return new KvReads<>(
-                state -> state.value(key), value -> value.map(Reply::binary).orElse(ABSENT));
+                state -> state.value(key),
+                value -> value.map(bytes -> Response.stream(HttpContract.BINARY, bytes.length(), bytes::writeTo))
+                        .orElse(ABSENT));
     }
 
     private static KvReads<?> entry(String key) {
@@ -68,7 +73,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongF
                 found -> found.map(it -> it.entry().value().length()).orElse(0));
     }
 
-    private static Glob match(Query query) throws HttpProblem {
+    private static Glob match(Query query) {
         try {
             return Glob.of(query.text("match", "*"));
         } catch (IllegalArgumentException e) {
@@ -81,9 +86,9 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongF
         return new KvReads<>(scan::of, KvReads::keys, KvReads::keyBytes);
     }
 
-    private static Reply keys(KeyScan.Page page) {
+    private static Response keys(KeyScan.Page page) {
         if (page.entries().size() > MAX_KEYS) {
-            return Reply.error(400, "more than " + MAX_KEYS + " keys match: page through them with /scan");
+            return Response.error(400, "more than " + MAX_KEYS + " keys match: page through them with /scan");
         }
         List<String> keys = page.entries().stream().map(Map.Entry::getKey).toList();
         return Reply.json(200, Map.of("keys", keys));
@@ -102,7 +107,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongF
                         .sum();
     }
 
-    private static KvReads<?> scan(Glob match, Query query) throws HttpProblem {
+    private static KvReads<?> scan(Glob match, Query query) {
         long limit = query.number("limit").orElse(USUAL_PAGE);
         if (limit < 1 || limit > MAX_PAGE) {
             throw new HttpProblem(400, "limit must be 1 to " + MAX_PAGE);
@@ -118,7 +123,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Reply> answer, ToLongF
         return new KvReads<>(query, ttl -> ttl.map(KvReads::ttl).orElse(ABSENT));
     }
 
-    private static Reply ttl(OptionalLong millis) {
+    private static Response ttl(OptionalLong millis) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("ttlMillis", millis.isPresent() ? millis.getAsLong() : null);
         return Reply.json(200, json);

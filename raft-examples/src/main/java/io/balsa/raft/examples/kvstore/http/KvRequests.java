@@ -5,6 +5,8 @@ import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.remote.http.HttpProblem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,7 +29,7 @@ final class KvRequests {
     private KvRequests() {}
 
     /** The command that a request to this place, which writes, asks for. */
-    static KvCommand command(Route route, Request request) throws IOException, HttpProblem {
+    static KvCommand command(Route route, Request request) throws IOException {
         boolean puts = request.method().equals("PUT");
         Query query = Query.of(request.target());
         query.allowOnly(puts ? List.of(TTL, "format") : List.of());
@@ -38,9 +40,9 @@ final class KvRequests {
         try {
             return switch (route.kind()) {
                 case CAS -> Json.readCompareAndSet(route.key(), body);
-                case INCREMENT -> increment(route.key(), Json.optionalObject(body, Set.of("by")));
-                case EXPIRE -> expire(route.key(), Json.object(body, Set.of(TTL)));
-                case BATCH -> Json.parse(body, KvRequests::batch);
+                case INCREMENT -> increment(route.key(), StrictJson.optionalObject(body, Set.of("by")));
+                case EXPIRE -> expire(route.key(), StrictJson.object(body, Set.of(TTL)));
+                case BATCH -> StrictJson.parse(body, KvRequests::batch);
                 case FLUSH -> withoutBody(new KvCommand.Flush(), body);
                 default -> puts ? put(route.key(), body, query) : withoutBody(new KvCommand.Delete(route.key()), body);
             };
@@ -60,14 +62,14 @@ final class KvRequests {
 
     private static KvCommand withoutBody(KvCommand command, byte[] body) {
         try {
-            Json.optionalObject(body, Set.of());
+            StrictJson.optionalObject(body, Set.of());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("this request takes no body", e);
         }
         return command;
     }
 
-    private static KvCommand put(String key, byte[] body, Query query) throws HttpProblem {
+    private static KvCommand put(String key, byte[] body, Query query) {
         OptionalLong ttl = query.number(TTL);
         if (!query.wantsJson()) {
             return put(key, Bytes.owned(body), ttl);
@@ -75,8 +77,8 @@ final class KvRequests {
         if (ttl.isPresent()) {
             throw new IllegalArgumentException("with format=json, '" + TTL + "' belongs in the body");
         }
-        JsonNode json = Json.object(body, Set.of("value", "valueBase64", TTL));
-        return put(key, value(json), Json.number(json, TTL));
+        JsonNode json = StrictJson.object(body, Set.of("value", "valueBase64", TTL));
+        return put(key, value(json), StrictJson.number(json, TTL));
     }
 
     private static KvCommand put(String key, Bytes value, OptionalLong ttl) {
@@ -86,14 +88,14 @@ final class KvRequests {
     }
 
     private static KvCommand increment(String key, JsonNode body) {
-        return new KvCommand.Increment(key, Json.number(body, "by").orElse(1));
+        return new KvCommand.Increment(key, StrictJson.number(body, "by").orElse(1));
     }
 
     private static KvCommand expire(String key, JsonNode body) {
         if (!body.has(TTL)) {
             throw new IllegalArgumentException("the body needs '" + TTL + "', a number, or null for never");
         }
-        OptionalLong ttl = Json.number(body, TTL);
+        OptionalLong ttl = StrictJson.number(body, TTL);
         return new KvCommand.Expire(key, ttl.isEmpty() ? 0 : checkedTtl(ttl.getAsLong()));
     }
 
@@ -108,7 +110,7 @@ final class KvRequests {
     private static KvCommand batch(JsonParser parser) {
         List<KvCommand> commands = new ArrayList<>();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            Json.requireKnown(name, Set.of("commands"));
+            StrictJson.requireKnown(name, Set.of("commands"));
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 throw needsCommands();
             }
@@ -117,7 +119,7 @@ final class KvRequests {
                     throw needsCommands();
                 }
                 try {
-                    commands.add(oneOf(Json.object(parser, OF_SOME_COMMAND)));
+                    commands.add(oneOf(StrictJson.object(parser, OF_SOME_COMMAND)));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("command " + (commands.size() + 1) + ": " + e.getMessage(), e);
                 }
@@ -134,9 +136,9 @@ final class KvRequests {
     }
 
     private static KvCommand oneOf(JsonNode json) {
-        String key = HttpUrls.checkedKey(Json.text(json, "key"));
-        return switch (Json.text(json, "op")) {
-            case "put" -> put(key, value(fields(json, "value", "valueBase64", TTL)), Json.number(json, TTL));
+        String key = HttpUrls.checkedKey(StrictJson.text(json, "key"));
+        return switch (StrictJson.text(json, "op")) {
+            case "put" -> put(key, value(fields(json, "value", "valueBase64", TTL)), StrictJson.number(json, TTL));
             case "get" -> new KvCommand.Get(keyOnly(json, key));
             case "delete" -> new KvCommand.Delete(keyOnly(json, key));
             case "cas" -> Json.compareAndSet(key, fields(json, "expect", "value"));
@@ -154,7 +156,7 @@ final class KvRequests {
     private static JsonNode fields(JsonNode json, String... names) {
         Set<String> all = new HashSet<>(OF_ANY_COMMAND);
         all.addAll(List.of(names));
-        return Json.only(json, all);
+        return StrictJson.only(json, all);
     }
 
     private static Bytes value(JsonNode json) {
@@ -162,7 +164,7 @@ final class KvRequests {
             throw new IllegalArgumentException("a put needs 'value' or 'valueBase64', and not both");
         }
         return json.has("value")
-                ? Bytes.utf8(Json.text(json, "value"))
-                : Bytes.owned(Base64.getDecoder().decode(Json.text(json, "valueBase64")));
+                ? Bytes.utf8(StrictJson.text(json, "value"))
+                : Bytes.owned(Base64.getDecoder().decode(StrictJson.text(json, "valueBase64")));
     }
 }

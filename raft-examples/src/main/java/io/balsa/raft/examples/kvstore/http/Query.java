@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.remote.http.HttpProblem;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ record Query(Map<String, String> parameters, List<String> names) {
     }
 
     /** Refuses unknown and repeated parameters with 400. */
-    void allowOnly(List<String> allowed) throws HttpProblem {
+    void allowOnly(List<String> allowed) {
         for (String name : names) {
             if (!allowed.contains(name)) {
                 throw new HttpProblem(
@@ -46,7 +47,7 @@ record Query(Map<String, String> parameters, List<String> names) {
     }
 
     /** A text like a key; {@code otherwise} if it is not there or empty. */
-    String text(String name, String otherwise) throws HttpProblem {
+    String text(String name, String otherwise) {
         String encoded = parameters.getOrDefault(name, "");
         try {
             return encoded.isEmpty() ? otherwise : HttpUrls.decodeKey(encoded);
@@ -59,7 +60,7 @@ record Query(Map<String, String> parameters, List<String> names) {
      * Whether a value comes and goes within JSON, by {@code format=json}. A header does not say so: a JSON document may be the value
      * itself.
      */
-    boolean wantsJson() throws HttpProblem {
+    boolean wantsJson() {
         String format = parameters.get("format");
         if (format != null && !format.equals("json")) {
             throw new HttpProblem(400, "format must be json, not '" + format + "'; without it, the body is the value");
@@ -67,7 +68,7 @@ record Query(Map<String, String> parameters, List<String> names) {
         return format != null;
     }
 
-    OptionalLong number(String name) throws HttpProblem {
+    OptionalLong number(String name) {
         String text = parameters.get(name);
         return text == null ? OptionalLong.empty() : OptionalLong.of(Route.number(name, text));
     }

@@ -51,7 +51,12 @@ final class RequestThreads extends ThreadPoolExecutor {
 
     /** The request on this thread takes long for a good reason: its time begins anew. */
     void stillWorking() {
-        begunNanos.computeIfPresent(Thread.currentThread(), (thread, begun) -> System.nanoTime());
+        begunNanos.put(Thread.currentThread(), System.nanoTime());
+    }
+
+    /** Stops timing this thread's request until {@link #stillWorking}. */
+    void suspendLimit() {
+        begunNanos.remove(Thread.currentThread());
     }
 
     @Override

@@ -1,10 +1,14 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.text.Numbers;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The parsed path of a client request.
@@ -56,8 +60,8 @@ public record Route(Kind kind, String key) {
     /** Second names, by which monitors and scripts may look for these places. */
     private static final Map<String, String> ALSO = Map.of(
             "/cluster/status", "/stats",
-            "/cluster/members", AdminRoute.PREFIX + "members",
-            "/snapshot", AdminRoute.PREFIX + "snapshot");
+            "/cluster/members", "/admin/members",
+            "/snapshot", "/admin/snapshot");
 
     private static final String KEYS = "/kv/";
 
@@ -74,13 +78,22 @@ public record Route(Kind kind, String key) {
         return List.of(kind.methods.split(", ", -1)).contains(method);
     }
 
+    /** The caller needs one of these rights; the probes need none. */
+    Set<Right> rights(String method) {
+        return switch (kind) {
+            case LIVE, READY -> Set.of();
+            case STATS, HEALTH, METRICS -> AdminApi.INSPECT;
+            default -> Set.of(method.equals("GET") || method.equals("HEAD") ? Right.READ : Right.WRITE);
+        };
+    }
+
     /** The path of a target, by its first name if it has two. */
-    static String pathOf(URI target) {
+    public static String pathOf(URI target) {
         String path = target.getRawPath() == null ? "" : target.getRawPath();
         return ALSO.getOrDefault(path, path);
     }
 
-    public static Route of(URI target) throws HttpProblem {
+    public static Route of(URI target) {
         String path = pathOf(target);
         Kind page = PAGES.get(path);
         if (page != null) {
@@ -111,7 +124,7 @@ public record Route(Kind kind, String key) {
      *
      * @throws HttpProblem if it is something else
      */
-    static long number(String name, String text) throws HttpProblem {
+    static long number(String name, String text) {
         long number;
         try {
             number = Numbers.parseLong(text);

@@ -3,7 +3,12 @@ package io.balsa.raft.examples.kvstore.live;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** The actions offered by the page. Implementations must be thread-safe. */
+/**
+ * The actions offered by the page.
+ *
+ * @deprecated use {@link io.balsa.raft.remote.live.Controls}
+ */
+@Deprecated
 @FunctionalInterface
 public interface Controls {
 

@@ -1,7 +1,3 @@
-/**
- * A live cluster page fed by server-sent events; see {@code docs/kvstore.md}.
- *
- * <p>It does not depend on the store, so it can be copied into another application.
- */
+/** Deprecated names of the live page, which is now in {@code io.balsa.raft.remote.live}. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.examples.kvstore.live;

@@ -5,7 +5,6 @@ public final class HttpContract {
 
     public static final String JSON = "application/json";
     public static final String BINARY = "application/octet-stream";
-    public static final String EXPORT_PATH = "/admin/snapshot/export";
     /** Clients compare this text to tell an absent key from an unknown route, so it must not change. */
     public static final String NO_SUCH_KEY = "there is no such key";
 

@@ -3,47 +3,14 @@ package io.balsa.raft.examples.kvstore.protocol;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.text.Endpoint;
-import io.balsa.raft.text.Lists;
 import java.io.ByteArrayOutputStream;
-import java.net.URI;
-import java.util.List;
 
-/** Parses and formats server addresses and key paths. */
+/** Encodes and decodes keys in URLs. */
 public final class HttpUrls {
 
     private static final String UNRESERVED = "-._~";
 
     private HttpUrls() {}
-
-    /**
-     * Parses the address of a client API, or of a proxy in front of one.
-     *
-     * @throws IllegalArgumentException if it is not an address that a client can connect to
-     */
-    public static URI parse(String text) {
-        return connectable(Endpoint.parseUrl(text));
-    }
-
-    /**
-     * Parses a Raft address, which needs an explicit port.
-     *
-     * @throws IllegalArgumentException if it is not an address that a peer can connect to
-     */
-    public static URI parsePeer(String text) {
-        return connectable(Endpoint.parse(text));
-    }
-
-    private static URI connectable(Endpoint address) {
-        if (address.port() == 0) {
-            throw new IllegalArgumentException("'" + address + "' is not an address to connect to: its port is 0");
-        }
-        return address.toUri();
-    }
-
-    /** Parses a list of {@linkplain #parse client addresses}. */
-    public static List<URI> parseList(String text) {
-        return Lists.parse(text).stream().map(HttpUrls::parse).toList();
-    }
 
     /** Refuses {@code https://} for a listener that would serve plain HTTP anyway. */
     public static void requirePlain(String option, Endpoint address) {

@@ -1,14 +1,17 @@
 package io.balsa.raft.examples.kvstore.server;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.examples.kvstore.http.AdminApi;
-import io.balsa.raft.examples.kvstore.http.Downloads;
-import io.balsa.raft.examples.kvstore.http.HealthApi;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.store.Seed;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.examples.kvstore.http.KvApi;
 import io.balsa.raft.examples.kvstore.http.KvHttpServer;
-import io.balsa.raft.examples.kvstore.http.Redirects;
 import io.balsa.raft.examples.kvstore.state.KvState;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.AddressBook;
+import io.balsa.raft.remote.live.LivePage;
+import io.balsa.raft.remote.live.ServerPage;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.text.Endpoint;
@@ -69,17 +72,22 @@ public final class KvServer implements AutoCloseable {
     /**
      * Takes the ports, then opens the directory, then joins the cluster: a taken port leaves the directory as it was.
      *
-     * @throws StartupException if the port for clients is taken, or the snapshot to begin with is no good
+     * @throws CommandFailure if the port for clients is taken, or the snapshot to begin with is no good
      * @throws io.balsa.raft.transport.TransportException if the port for servers is
      */
-    public static KvServer start(ServerSettings settings, Parts parts) throws StartupException {
+    public static KvServer start(ServerSettings settings, Parts parts) throws CommandFailure {
         KvHttpServer http = bindHttp(settings);
         try {
             if (settings.snapshots().seed().isPresent()) {
-                Seed.plant(settings, settings.snapshots().seed().get(), parts.disk());
+                Seed.plant(
+                        Optional.of(settings.cluster()),
+                        NodeId.of(settings.id()),
+                        settings.snapshots().seed().get(),
+                        parts.disk(),
+                        (bytes, total) -> {});
             }
             return start(settings, parts, http);
-        } catch (RuntimeException | StartupException e) {
+        } catch (RuntimeException | CommandFailure e) {
             http.close();
             throw e;
         }
@@ -88,8 +96,9 @@ public final class KvServer implements AutoCloseable {
     private static KvServer start(ServerSettings settings, Parts parts, KvHttpServer http) {
         NodeAssembly.Assembled assembled = NodeAssembly.assemble(settings, parts);
         RaftNode node = assembled.node();
+        AddressBook addresses = id -> addressOf(id, node, parts.state());
         Optional<ServerPage> page = // before the start, not to miss the first election
-                settings.serving().page() ? Optional.of(ServerPage.start(node, parts.state(), http)) : Optional.empty();
+                settings.serving().page() ? Optional.of(ServerPage.start(node, 0, addresses)) : Optional.empty();
         try {
             node.start();
         } catch (RuntimeException e) {
@@ -100,25 +109,34 @@ public final class KvServer implements AutoCloseable {
         // A leader cut off from its majority gives up within two election timeouts, and says so better than a timeout.
         Duration deadline = settings.timing().electionTimeout().multipliedBy(2).plus(GRACE);
         URI clientAddress = settings.clientAddress(http.port());
-        Redirects redirects = new Redirects(node, parts.state());
-        AdminApi admin = new AdminApi(node, redirects, Downloads.beside(settings.data()));
-        HealthApi health = new HealthApi(node, assembled.transport()::links);
-        http.start(new KvApi(node, parts.state(), deadline, redirects, admin, health));
+        page.ifPresent(live -> http.add(ServerPage.PATH, LivePage.readOnly(live.stream())));
+        http.start(new KvApi(node, parts.state(), deadline, addresses, settings.data(), assembled.transport()::links));
         ExpiryTicker ticker = ExpiryTicker.start(node, parts.state());
         return new KvServer(node, http, LeaderAnnouncer.start(node, clientAddress), ticker, clientAddress, page);
     }
 
-    private static KvHttpServer bindHttp(ServerSettings settings) throws StartupException {
+    /** The replicated address is current for the leader, whatever its release, but may be stale for a former one. */
+    private static Optional<String> addressOf(NodeId id, RaftNode node, KvState state) {
+        Optional<String> replicated = state.clientAddress(id.value());
+        Optional<String> announced =
+                Optional.ofNullable(node.clientAddresses().known().get(id));
+        boolean leads =
+                node.status().leader().filter(leader -> leader.id().equals(id)).isPresent();
+        return leads ? replicated.or(() -> announced) : announced.or(() -> replicated);
+    }
+
+    private static KvHttpServer bindHttp(ServerSettings settings) throws CommandFailure {
         try {
-            return KvHttpServer.bind(settings.ports().clients());
+            return KvHttpServer.bind(
+                    settings.ports().clients(), settings.ports().clientSecurity());
         } catch (IOException | IllegalArgumentException e) {
             throw cannotListen("--http", settings.ports().clients(), e);
         }
     }
 
-    private static StartupException cannotListen(String option, Endpoint address, Exception cause) {
+    private static CommandFailure cannotListen(String option, Endpoint address, Exception cause) {
         String reason = cause.getMessage() == null ? "unknown host" : cause.getMessage();
-        return new StartupException("cannot listen on " + option + " " + address + ": " + reason);
+        return new CommandFailure(ExitCode.FAILED, "cannot listen on " + option + " " + address + ": " + reason);
     }
 
     /** Where clients reach it. */

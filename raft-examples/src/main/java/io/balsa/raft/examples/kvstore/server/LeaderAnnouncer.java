@@ -11,7 +11,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Replicates the leader's client address once per term, so that followers can redirect to it. */
+/**
+ * Announces this node's client address to its peers. A leader also replicates it once per term, which is how followers of
+ * every release learn where to redirect.
+ */
 final class LeaderAnnouncer implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofMillis(20);
@@ -34,6 +37,8 @@ final class LeaderAnnouncer implements AutoCloseable {
         LeaderAnnouncer announcer = new LeaderAnnouncer(node, clientAddress);
         var unused = announcer.timer.scheduleWithFixedDelay(
                 announcer::announceIfNew, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        unused = announcer.timer.scheduleWithFixedDelay(
+                () -> node.clientAddresses().announce(clientAddress.toString()), 0, 1, TimeUnit.SECONDS);
         return announcer;
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.kvstore.server;
 
-import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Lists;
 import io.balsa.raft.text.Numbers;
 import java.net.URI;
@@ -44,7 +44,7 @@ public record Peers(SortedMap<Long, URI> addresses, SortedMap<Long, URI> overrid
             if (id < 1) {
                 throw new IllegalArgumentException("'" + peer + "' is not ID=http://HOST:PORT with a positive ID");
             }
-            URI address = HttpUrls.parsePeer(peer.substring(equals + 1));
+            URI address = parseAddress(peer.substring(equals + 1));
             if (addresses.containsValue(address)) {
                 throw new IllegalArgumentException("two peers have the address " + address);
             }
@@ -53,6 +53,15 @@ public record Peers(SortedMap<Long, URI> addresses, SortedMap<Long, URI> overrid
             }
         }
         return new Peers(addresses);
+    }
+
+    /** The node decides whether the host can be dialled: an existing store does not use its initial addresses. */
+    private static URI parseAddress(String text) {
+        Endpoint address = Endpoint.parse(text);
+        if (address.port() == 0) {
+            throw new IllegalArgumentException("'" + address + "' is not an address to connect to: its port is 0");
+        }
+        return URI.create((address.isHttps() ? "https://" : "http://") + address.authority());
     }
 
     /** Raft address of the peer with this id, which must be one. */

@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.kvstore.server;
 
 import io.balsa.raft.event.EventLogConfig;
-import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.text.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,8 +42,9 @@ public record ServerSettings(
      * @param peers for its peers
      * @param clients for clients
      * @param security which peers are let in
+     * @param clientSecurity which clients are let in
      */
-    public record Ports(Endpoint peers, Endpoint clients, PeerSecurity security) {}
+    public record Ports(Endpoint peers, Endpoint clients, PeerSecurity security, ClientSecurity clientSecurity) {}
 
     /**
      * How clients are served.
@@ -68,7 +69,9 @@ public record ServerSettings(
     public record SnapshotSettings(long everyEntries, long everyBytes, long trailingEntries, Optional<Path> seed) {}
 
     public ServerSettings {
-        HttpUrls.requirePlain("--http", ports.clients);
+        if (ports.clients.isHttps() && !ports.clientSecurity.usesTls()) {
+            throw new IllegalArgumentException("--http serves plain HTTP unless --http-tls-certificate is given");
+        }
         boolean listed = peers.addresses().containsKey(id);
         if (!joins && !listed) {
             throw new IllegalArgumentException("the id " + id + " is not in the peer list, which has "
@@ -89,7 +92,8 @@ public record ServerSettings(
      */
     public URI clientAddress(int port) {
         String host = isEverywhere(ports.clients) ? hostAmongPeers() : ports.clients.host();
-        return URI.create(new Endpoint(Endpoint.Scheme.HTTP, host, port).toString());
+        Endpoint.Scheme scheme = ports.clientSecurity.usesTls() ? Endpoint.Scheme.HTTPS : Endpoint.Scheme.HTTP;
+        return URI.create(new Endpoint(scheme, host, port).toString());
     }
 
     private static boolean isEverywhere(Endpoint address) {
@@ -101,7 +105,6 @@ public record ServerSettings(
         if (joins) {
             return ports.peers.host();
         }
-        String host = peers.addressOf(id).getHost();
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return Endpoint.parse(peers.addressOf(id).toString()).host();
     }
 }

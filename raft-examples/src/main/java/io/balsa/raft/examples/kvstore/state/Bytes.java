@@ -12,8 +12,6 @@ import java.util.Optional;
 /** An immutable byte string with value equality. */
 public final class Bytes {
 
-    private static final int CHUNK_BYTES = 32 << 10;
-
     private final byte[] content;
 
     private Bytes(byte[] content) {
@@ -75,11 +73,8 @@ public final class Bytes {
         out.put(content);
     }
 
-    /** Writes in chunks: the JDK's HTTP server keeps a buffer of twice the largest write for each connection. */
     public void writeTo(OutputStream out) throws IOException {
-        for (int offset = 0; offset < content.length; offset += CHUNK_BYTES) {
-            out.write(content, offset, Math.min(CHUNK_BYTES, content.length - offset));
-        }
+        out.write(content);
     }
 
     @Override

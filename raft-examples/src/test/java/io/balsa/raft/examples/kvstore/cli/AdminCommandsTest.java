@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.kvstore.Jar;
 import io.balsa.raft.examples.kvstore.client.KvClient;
-import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.server.InProcessCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -52,11 +52,11 @@ class AdminCommandsTest {
     @DisplayName("gets every acknowledged write in a backup from any server, and a local backup without a quorum")
     void backups() {
         for (URI server : cluster.clients()) {
-            client.administer(server, "POST", "/admin/snapshot");
+            client.admin().http().sendTo(server, "POST", "/admin/snapshot");
             String key = "later-" + server.getPort();
             client.put(key, new byte[] {2});
 
-            client.download(server, HttpContract.EXPORT_PATH, directory.resolve(key));
+            client.admin().backup(server, directory.resolve(key), ReadPolicy.LINEARIZABLE, (bytes, total) -> {});
 
             assertThat(directory.resolve(key))
                     .content(StandardCharsets.ISO_8859_1)

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.StillWorking;
 import io.balsa.raft.examples.kvstore.Jar;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.http.FakeNode;
 import io.balsa.raft.examples.kvstore.http.FakeServer;
 import io.balsa.raft.examples.kvstore.http.KvHttpServer;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -118,7 +120,7 @@ class ClientCommandsTest {
 
         Run run = run((line.replace("BATCH", batch.toString()) + " --json").split(" ", -1));
 
-        JsonNode json = Json.readObject(run.out().getBytes(StandardCharsets.UTF_8));
+        JsonNode json = StrictJson.readObject(run.out().getBytes(StandardCharsets.UTF_8));
         assertThat(json.isEmpty()).isFalse();
         assertThat(run.err()).isEmpty();
     }
@@ -192,7 +194,7 @@ class ClientCommandsTest {
     void progress() {
         StringWriter err = new StringWriter();
 
-        try (StillWorking working = StillWorking.on(new PrintWriter(err, true))) {
+        try (StillWorking working = StillWorking.on("kvstore", new PrintWriter(err, true))) {
             assertThat(working).isNotNull();
             assertThat(err.toString()).isEmpty();
             await().until(() -> !err.toString().isEmpty());

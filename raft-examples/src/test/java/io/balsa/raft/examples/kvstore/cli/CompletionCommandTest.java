@@ -2,6 +2,7 @@ package io.balsa.raft.examples.kvstore.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import java.io.IOException;
 import java.io.PrintWriter;

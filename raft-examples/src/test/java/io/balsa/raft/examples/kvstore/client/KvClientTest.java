@@ -7,11 +7,12 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.Jar;
-import io.balsa.raft.examples.kvstore.cli.ExitCode;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,9 +180,9 @@ class KvClientTest {
     private static AbstractThrowableAssert<?, ? extends Throwable> assertThatClientFails(
             org.assertj.core.api.ThrowableAssert.ThrowingCallable call, Outcome outcome) {
         AbstractThrowableAssert<?, ? extends Throwable> failure =
-                assertThatThrownBy(call).isInstanceOf(KvClientException.class);
-        failure.asInstanceOf(type(KvClientException.class))
-                .extracting(KvClientException::outcome)
+                assertThatThrownBy(call).isInstanceOf(HttpCallException.class);
+        failure.asInstanceOf(type(HttpCallException.class))
+                .extracting(HttpCallException::outcome)
                 .isEqualTo(outcome);
         return failure;
     }

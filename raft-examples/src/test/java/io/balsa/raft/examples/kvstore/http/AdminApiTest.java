@@ -11,10 +11,11 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.json.Refusals;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -299,6 +300,6 @@ class AdminApiTest {
     }
 
     private static JsonNode json(HttpResponse<byte[]> response) {
-        return Json.readObject(response.body());
+        return StrictJson.readObject(response.body());
     }
 }

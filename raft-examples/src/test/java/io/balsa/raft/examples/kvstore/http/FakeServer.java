@@ -15,7 +15,7 @@ public final class FakeServer {
     /** Begins to answer, on any free port. */
     public static KvHttpServer start(FakeNode node, KvStateMachine machine, Duration deadline, Path directory)
             throws IOException {
-        KvHttpServer server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"));
+        KvHttpServer server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity());
         start(server, node, machine, deadline, directory);
         return server;
     }
@@ -23,8 +23,7 @@ public final class FakeServer {
     /** Lets a server answer that has its port already. */
     public static void start(
             KvHttpServer server, FakeNode node, KvStateMachine machine, Duration deadline, Path directory) {
-        Redirects redirects = new Redirects(node, machine);
-        AdminApi admin = new AdminApi(node, redirects, Downloads.beside(directory.resolve("data")));
-        server.start(new KvApi(node, machine, deadline, redirects, admin, new HealthApi(node, List::of)));
+        server.start(new KvApi(
+                node, machine, deadline, id -> machine.clientAddress(id.value()), directory.resolve("data"), List::of));
     }
 }

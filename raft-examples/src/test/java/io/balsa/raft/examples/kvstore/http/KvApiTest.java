@@ -10,11 +10,11 @@ import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -335,6 +335,6 @@ class KvApiTest {
     }
 
     private static JsonNode json(HttpResponse<byte[]> response) {
-        return Json.readObject(response.body());
+        return StrictJson.readObject(response.body());
     }
 }

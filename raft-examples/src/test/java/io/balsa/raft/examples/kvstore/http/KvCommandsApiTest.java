@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.server.ExpiryTicker;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -310,7 +310,7 @@ class KvCommandsApiTest {
         HttpResponse<String> response = send(method, path, body);
 
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(Json.readObject(response.body().getBytes(StandardCharsets.UTF_8))
+        assertThat(StrictJson.readObject(response.body().getBytes(StandardCharsets.UTF_8))
                         .path("error")
                         .asString())
                 .contains(sentence);
@@ -324,7 +324,7 @@ class KvCommandsApiTest {
     private JsonNode ok(String method, String path, String body) throws Exception {
         HttpResponse<String> response = send(method, path, body);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return Json.readObject(response.body().getBytes(StandardCharsets.UTF_8));
+        return StrictJson.readObject(response.body().getBytes(StandardCharsets.UTF_8));
     }
 
     private HttpResponse<String> send(String method, String path, String body) throws Exception {

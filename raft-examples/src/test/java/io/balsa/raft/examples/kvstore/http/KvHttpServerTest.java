@@ -35,7 +35,8 @@ class KvHttpServerTest {
 
     @BeforeEach
     void serve() throws IOException {
-        server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), Duration.ofMillis(500), 1 << 20);
+        server =
+                KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), Duration.ofMillis(500), 1 << 20);
         serveOn(server);
     }
 
@@ -71,7 +72,7 @@ class KvHttpServerTest {
     @DisplayName("turns bodies away that there is no room for, and takes them when there is room again")
     void boundsBodies() throws IOException {
         server.close();
-        server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), PATIENCE, 1000);
+        server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), PATIENCE, 1000);
         serveOn(server);
         try (Socket first = connect("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 999\r\n\r\nx")) {
             await().atMost(PATIENCE).until(() -> put("yy").startsWith("HTTP/1.1 503"));

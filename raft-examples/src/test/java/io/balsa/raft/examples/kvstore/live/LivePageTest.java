@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 @DisplayName("The live page")
 @Timeout(60)
+@SuppressWarnings("deprecation") // goes through the released names, so it covers them too
 class LivePageTest {
 
     private final LiveStream stream = new LiveStream();

@@ -3,6 +3,7 @@ package io.balsa.raft.examples.kvstore.server;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.Relay;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.examples.kvstore.state.KvState;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.storage.file.Disk;
@@ -58,7 +59,8 @@ public final class InProcessCluster implements AutoCloseable {
                 cluster,
                 new Peers(peers, overrides),
                 false,
-                new ServerSettings.Ports(hostPort(raft, id), hostPort(clients, id), new PeerSecurity()),
+                new ServerSettings.Ports(
+                        hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,
                 new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60)),
                 new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),

@@ -1,0 +1,391 @@
+package io.balsa.raft.cli.admin;
+
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.ProgressOption;
+import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.admin.json.AdminJson;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** The commands that change membership, leadership and feature levels, or take snapshots and backups. */
+public final class AdminCommands {
+
+    private static final Duration TAKES_AT_MOST = Duration.ofMinutes(6);
+
+    private AdminCommands() {}
+
+    /** What these commands share. */
+    abstract static sealed class AdminCommand implements Callable<Integer>
+            permits Change, Transfer, LevelCommand, Export {
+
+        @Mixin
+        final ClusterOptions options = new ClusterOptions();
+
+        @Option(names = "--json", description = "Print the server's JSON response.")
+        boolean asJson;
+
+        @Spec
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        CommandSpec spec;
+
+        final PrintWriter out() {
+            return spec.commandLine().getOut();
+        }
+
+        final AdminClient client() {
+            return options.client(TAKES_AT_MOST);
+        }
+
+        final void print(Object answer, String text) {
+            out().println(asJson ? StrictJson.line(answer) : text);
+        }
+    }
+
+    /** What those that change the membership share. */
+    abstract static sealed class Change extends AdminCommand
+            permits Add, Remove, Promote, Demote, Replace, Readdress, Prioritize {
+
+        @Option(
+                names = "--if-index",
+                paramLabel = "N",
+                description = "Require this membership index, as shown by 'members'.")
+        @Nullable
+        Long ifIndex;
+
+        final int change(Function<AdminClient, JsonNode> change) {
+            JsonNode answer = change.apply(ifIndex == null ? client() : client().onlyIfAt(ifIndex));
+            StringBuilder text = new StringBuilder("done; the members are");
+            for (JsonNode member : answer.path("members")) {
+                text.append(String.format(
+                        "%n  %s  %s  %s",
+                        member.path("id").asString(),
+                        member.path("address").asString(),
+                        member.path("voter").asBoolean(false) ? "voter" : "learner"));
+            }
+            print(answer, text.toString());
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code balsa add}. */
+    @Command(
+            name = "add",
+            description = "Adds a server that was started to join. Waits until it has caught up as a learner and"
+                    + " become a voter.")
+    public static final class Add extends Change {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Node id of the server.")
+        private long id;
+
+        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Its peer address.")
+        private String address = "";
+
+        @Option(names = "--learner", description = "Add it as a non-voting learner.")
+        private boolean learner;
+
+        @Override
+        public Integer call() {
+            return change(admin -> learner ? admin.addLearner(id, address) : admin.addVoter(id, address));
+        }
+    }
+
+    /** {@code balsa replace}. */
+    @Command(
+            name = "replace",
+            description = "Atomically replaces a member with a server that was started to join, once that has"
+                    + " caught up.")
+    public static final class Replace extends Change {
+
+        @Parameters(index = "0", paramLabel = "OLD-ID", description = "Node id of the member to remove.")
+        private long oldId;
+
+        @Parameters(index = "1", paramLabel = "ID", description = "Node id of the new server.")
+        private long id;
+
+        @Parameters(index = "2", paramLabel = "ADDRESS", description = "Its peer address.")
+        private String address = "";
+
+        @Override
+        public Integer call() {
+            return change(admin -> admin.replace(oldId, id, address));
+        }
+    }
+
+    /** {@code balsa remove}. */
+    @Command(name = "remove", description = "Removes a member. A removed leader steps down.")
+    public static final class Remove extends Change {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Node id of the server.")
+        private long id;
+
+        @Override
+        public Integer call() {
+            return change(admin -> admin.remove(id));
+        }
+    }
+
+    /** {@code balsa promote}. */
+    @Command(name = "promote", description = "Promotes a caught-up learner to voter.")
+    public static final class Promote extends Change {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Node id of the server.")
+        private long id;
+
+        @Override
+        public Integer call() {
+            return change(admin -> admin.promote(id));
+        }
+    }
+
+    /** {@code balsa demote}. */
+    @Command(name = "demote", description = "Demotes a voter to learner.")
+    public static final class Demote extends Change {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Node id of the server.")
+        private long id;
+
+        @Override
+        public Integer call() {
+            return change(admin -> admin.demote(id));
+        }
+    }
+
+    /** {@code balsa readdress}. */
+    @Command(name = "readdress", description = "Changes a member's Raft address.")
+    public static final class Readdress extends Change {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Node id of the server.")
+        private long id;
+
+        @Parameters(index = "1", paramLabel = "ADDRESS", description = "Its peer address.")
+        private String address = "";
+
+        @Override
+        public Integer call() {
+            return change(admin -> admin.changeAddress(id, address));
+        }
+    }
+
+    /** {@code balsa prioritize}. */
+    @Command(name = "prioritize", description = "Sets a member's election priority.")
+    public static final class Prioritize extends Change {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "Node id of the server.")
+        private long id;
+
+        @Parameters(index = "1", paramLabel = "PRIORITY", description = "0 (the initial priority) to 100.")
+        private int priority;
+
+        @Override
+        public Integer call() {
+            return change(admin -> admin.changePriority(id, priority));
+        }
+    }
+
+    /** {@code balsa transfer}. */
+    @Command(name = "transfer", description = "Transfers leadership.")
+    public static final class Transfer extends AdminCommand {
+
+        @Parameters(
+                index = "0",
+                arity = "0..1",
+                paramLabel = "ID",
+                description = "Target node id (default: the leader chooses).")
+        private @Nullable Long id;
+
+        @Override
+        public Integer call() {
+            JsonNode answer = id == null ? client().transferLeadership() : client().transferLeadership(id);
+            print(answer, "server " + answer.path("leaderId").asString() + " leads now");
+            return ExitCode.OK;
+        }
+    }
+
+    /** Base class of the commands that show or raise feature levels. */
+    abstract static sealed class LevelCommand extends AdminCommand permits Features, Upgrade {
+
+        @Option(
+                names = "--library",
+                paramLabel = "LEVEL",
+                description = "Library level to activate (default: the latest).")
+        @Nullable
+        Integer library;
+
+        @Option(
+                names = "--application",
+                paramLabel = "LEVEL",
+                description = "Application level to activate (default: unchanged).")
+        @Nullable
+        Integer application;
+
+        final int activate() throws CommandFailure {
+            return show(() -> client().activate(optional(library), optional(application)));
+        }
+
+        private static OptionalInt optional(@Nullable Integer level) {
+            return level == null ? OptionalInt.empty() : OptionalInt.of(level);
+        }
+
+        final int show(Supplier<JsonNode> request) throws CommandFailure {
+            try {
+                return printLevels(request.get());
+            } catch (HttpCallException e) {
+                if (e.status() == 404 && options.group() == 0) {
+                    throw new CommandFailure(
+                            ExitCode.FAILED,
+                            "the server that answered has no feature levels; upgrade it, or enable its admin API");
+                }
+                throw e;
+            }
+        }
+
+        private int printLevels(JsonNode answer) {
+            JsonNode active = answer.path("active");
+            List<String> lines = new ArrayList<>();
+            lines.add("active: library level " + active.path("library") + ", application level "
+                    + active.path("application"));
+            if (answer.path("historyId").isString()) {
+                lines.add("history: " + answer.path("historyId").asString());
+            }
+            for (JsonNode member : answer.path("supported")) {
+                lines.add("server " + member.path("id") + " supports library levels up to " + member.path("maxLibrary")
+                        + " and application levels " + member.path("minApplication") + " to "
+                        + member.path("maxApplication"));
+            }
+            for (JsonNode id : answer.path("silent")) {
+                lines.add("server " + id + " did not report: it is unreachable or runs an older release");
+            }
+            print(answer, String.join(System.lineSeparator(), lines));
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code balsa features}. */
+    @Command(name = "features", description = "Shows the active feature levels and what each member supports.")
+    public static final class Features extends LevelCommand {
+
+        @Parameters(index = "0", arity = "0..1", paramLabel = "activate", description = "The same as 'upgrade'.")
+        private @Nullable String action;
+
+        @Override
+        public Integer call() throws CommandFailure {
+            if ("activate".equals(action)) {
+                return activate();
+            }
+            if (action != null || library != null || application != null) {
+                throw new ParameterException(
+                        spec.commandLine(), "use 'features' or 'features activate [--library N] [--application N]'");
+            }
+            return show(options.client()::features);
+        }
+    }
+
+    /** {@code balsa upgrade}. */
+    @Command(
+            name = "upgrade",
+            description = "Finishes a rolling upgrade by raising the feature levels, if every member supports them."
+                    + " This cannot be undone.")
+    public static final class Upgrade extends LevelCommand {
+
+        @Override
+        public Integer call() throws CommandFailure {
+            return activate();
+        }
+    }
+
+    /** Base class of the commands that download a snapshot. */
+    abstract static sealed class Export extends AdminCommand permits Snapshot, Backup {
+
+        @Option(names = "--local", description = "Export without a quorum. The file may lack acknowledged writes.")
+        private boolean local;
+
+        @Mixin
+        private final ProgressOption progress = new ProgressOption();
+
+        final int export(URI server, Path file) {
+            ReadPolicy policy = local ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE;
+            SnapshotInfo info = client().backup(server, file, policy, progress.start(spec)::read);
+            print(AdminJson.snapshot(info), describe(info.index(), info.sizeBytes()) + ", in " + file);
+            return ExitCode.OK;
+        }
+
+        static String describe(long index, long bytes) {
+            return "snapshot up to index " + index + ", " + bytes + " bytes";
+        }
+    }
+
+    /** {@code balsa snapshot}. */
+    @Command(name = "snapshot", description = "Takes a snapshot now on the first server in --cluster.")
+    public static final class Snapshot extends Export {
+
+        @Option(names = "--export", paramLabel = "FILE", description = "Download it to a new file, as 'backup' does.")
+        private @Nullable Path file;
+
+        @Override
+        public Integer call() {
+            URI server = options.servers().get(0);
+            if (file != null) {
+                return export(server, file);
+            }
+            JsonNode answer = client().snapshot(server);
+            print(
+                    answer,
+                    describe(answer.path("index").asLong(), answer.path("bytes").asLong()));
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code balsa backup}. */
+    @Command(
+            name = "backup",
+            description = "Downloads and verifies a snapshot that holds every acknowledged write, from the first ready"
+                    + " server in --cluster.")
+    public static final class Backup extends Export {
+
+        @Parameters(index = "0", paramLabel = "FILE", description = "The new file.")
+        private Path file = Path.of("");
+
+        @Override
+        public Integer call() {
+            List<Survey.Response> responses =
+                    options.survey(AdminClient::health).responses();
+            return export(
+                    Collections.max(responses, Comparator.comparingInt(Backup::rank))
+                            .server(),
+                    file);
+        }
+
+        /** Without a quorum no server is ready, but one that answers can still serve {@code --local}. */
+        private static int rank(Survey.Response response) {
+            return response.report()
+                    .map(health -> health.path("ready").asBoolean(false) ? 2 : 1)
+                    .orElse(0);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.raft.cli.admin;
+
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code balsa members}: lists the membership, preferring the leader's view. */
+@Command(
+        name = "members",
+        description = "Lists the members. Replication progress is shown if the leader answers. Exits"
+                + " with 1 if no server answers.")
+public final class MembersCommand implements Callable<Integer> {
+
+    private static final String FORMAT = "%4s  %-28s %-13s %-8s %8s %9s %12s";
+
+    @Mixin
+    private final ClusterOptions options = new ClusterOptions();
+
+    @Option(names = "--json", description = "Print the server's JSON response.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws CommandFailure {
+        Survey survey = options.survey(AdminClient::members);
+        JsonNode members = survey.reports().stream()
+                .max(Comparator.comparingLong(MembersCommand::rank))
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.FAILED,
+                        "no server answers: "
+                                + survey.responses().stream()
+                                        .map(Survey.Response::error)
+                                        .toList()));
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(StrictJson.line(members));
+            return ExitCode.OK;
+        }
+        boolean leads = isLeader(members);
+        out.println("membership at index " + members.path("index").asString()
+                + (members.path("joint").asBoolean(false) ? ", changing" : "") + ", reported by server "
+                + members.path("id").asString()
+                + (leads ? ", the leader" : ", not the leader, so replication progress is unknown"));
+        out.println(String.format(FORMAT, "id", "address", "role", "state", "priority", "lag", "last heard"));
+        members.path("members").forEach(member -> out.println(line(member)));
+        return ExitCode.OK;
+    }
+
+    private static long rank(JsonNode answer) {
+        return isLeader(answer) ? answer.path("term").asLong(0) : 0;
+    }
+
+    private static boolean isLeader(JsonNode answer) {
+        return answer.path("role").asString("").equals("leader");
+    }
+
+    private static String line(JsonNode member) {
+        JsonNode heard = member.path("lastContactMillis");
+        return String.format(
+                FORMAT,
+                member.path("id").asString(),
+                member.path("address").asString(),
+                member.path("role").asString(),
+                member.path("standing").asString(),
+                member.path("priority").asString(),
+                member.path("lag").isNull() ? "-" : member.path("lag").asString(),
+                heard.isNull() ? "-" : heard.asString() + " ms ago");
+    }
+}

@@ -1,0 +1,79 @@
+package io.balsa.raft.cli.admin;
+
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code balsa status}: prints each server's status. */
+@Command(name = "status", description = "Shows each server's status. Exits with 1 if one does not answer.")
+public final class StatusCommand implements Callable<Integer> {
+
+    private static final String FORMAT = "%-28s %4s  %-13s %6s %7s %9s %9s %9s %9s";
+
+    @Mixin
+    private final ClusterOptions options = new ClusterOptions();
+
+    @Option(names = "--json", description = "Print each server's status in a JSON array.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        List<Survey.Response> responses = options.survey(AdminClient::status).responses();
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(
+                    StrictJson.line(responses.stream().map(StatusCommand::json).toList()));
+        } else {
+            out.println(String.format(
+                    FORMAT, "server", "id", "role", "term", "leader", "committed", "applied", "last", "snapshot"));
+            responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
+        }
+        return responses.stream().allMatch(response -> response.report().isPresent()) ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static Map<String, Object> json(Survey.Response response) {
+        String server = response.server().toString();
+        return response.report().isPresent()
+                ? Map.of("server", server, "stats", response.report().get())
+                : Map.of("server", server, "error", response.error());
+    }
+
+    private static String line(Survey.Response response) {
+        URI server = response.server();
+        if (response.report().isEmpty()) {
+            String reason = response.error().replace(server + " does not answer: ", "");
+            return String.format("%-28s  @|red does not answer|@: %s", server, reason);
+        }
+        JsonNode stats = response.report().get();
+        String line = String.format(
+                FORMAT,
+                server,
+                stats.path("id").asString(),
+                stats.path("role").asString(),
+                stats.path("term").asString(),
+                stats.path("leaderId").isNull() ? "-" : stats.path("leaderId").asString(),
+                stats.path("commitIndex").asString(),
+                stats.path("appliedIndex").asString(),
+                stats.path("lastIndex").asString(),
+                stats.path("snapshotIndex").asString());
+        return stats.path("role").asString().equals("leader") ? "@|green " + line + "|@" : line;
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.raft.cli.common;
+
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.ServerUrls;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** The options that every client command has. */
+public final class ClusterOptions {
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--cluster",
+            required = true,
+            paramLabel = "URL,URL,...",
+            description = "Client addresses of the servers, for example 127.0.0.1:8081 or https://node1.example.")
+    private String cluster = "";
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "How long to try (default: 10s; 6m for membership changes and backups).")
+    private @Nullable Duration timeout;
+
+    @Option(
+            names = "--group",
+            paramLabel = "N",
+            description = "The Raft group, on servers that host several (default: 0).")
+    private int group;
+
+    @Mixin
+    private final CredentialOptions credentials = new CredentialOptions();
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    public List<URI> servers() {
+        try {
+            return ServerUrls.parseList(cluster);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    public int group() {
+        return group;
+    }
+
+    /** Asks each server. A {@link Survey.Discovering} program also asks the members that {@code --cluster} leaves out. */
+    public Survey survey(BiFunction<AdminClient, URI, JsonNode> question) {
+        AdminClient client = client();
+        Survey survey = new Survey(server -> question.apply(client, server));
+        servers().forEach(survey::ask);
+        if (spec.root().userObject() instanceof Survey.Discovering) {
+            survey.askOtherMembers();
+        }
+        return survey;
+    }
+
+    public AdminClient client() {
+        return client(DEFAULT_TIMEOUT);
+    }
+
+    /** A client that tries for as long as the user says, or else for {@code otherwise}. */
+    public AdminClient client(Duration otherwise) {
+        Duration limit = timeout == null ? otherwise : timeout;
+        if (limit.isZero()) {
+            throw new ParameterException(spec.commandLine(), "--timeout must be positive");
+        }
+        return credentials.builderFor(servers()).group(group).timeout(limit).build();
+    }
+}

@@ -1,0 +1,105 @@
+package io.balsa.raft.cli.common;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.text.Durations;
+import io.balsa.raft.text.Endpoint;
+import io.balsa.raft.text.Numbers;
+import io.balsa.raft.transport.TransportException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** Shared picocli setup: value converters, one-line error messages and exit codes. */
+public final class CommandLines {
+
+    private CommandLines() {}
+
+    /** Installs the converters and error handlers. */
+    public static CommandLine prepared(CommandLine commandLine) {
+        return commandLine
+                .registerConverter(Duration.class, text -> parsed(() -> Durations.parse(text)))
+                .registerConverter(long.class, text -> parsed(() -> Numbers.parseLong(text)))
+                .registerConverter(Long.class, text -> parsed(() -> Numbers.parseLong(text)))
+                .registerConverter(int.class, text -> parsed(() -> Numbers.parseInt(text)))
+                .registerConverter(Integer.class, text -> parsed(() -> Numbers.parseInt(text)))
+                .registerConverter(Endpoint.class, text -> parsed(() -> Endpoint.parse(text)))
+                .setExecutionStrategy(CommandLines::execute)
+                .setExitCodeExceptionMapper(CommandLines::exitCodeOf)
+                .setParameterExceptionHandler(CommandLines::wrongUsage)
+                .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command));
+    }
+
+    /** Runs the command, reporting progress on a terminal while it waits for the cluster. */
+    private static int execute(ParseResult line) {
+        CommandLine command =
+                line.asCommandLineList().get(line.asCommandLineList().size() - 1);
+        boolean asksACluster = command.getMixins().values().stream().anyMatch(ClusterOptions.class::isInstance);
+        Optional<StillWorking> working = asksACluster && StillWorking.isWatched()
+                ? Optional.of(StillWorking.on(line.commandSpec().name(), command.getErr()))
+                : Optional.empty();
+        try {
+            return new CommandLine.RunLast().execute(line);
+        } finally {
+            working.ifPresent(StillWorking::close);
+        }
+    }
+
+    /** Makes picocli show the message of a wrong value as it is. */
+    public static <T> T parsed(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static int wrongUsage(ParameterException failure, String[] args) {
+        CommandLine command = failure.getCommandLine();
+        say(command, failure, "; see " + command.getCommandSpec().qualifiedName() + " --help");
+        return ExitCode.USAGE;
+    }
+
+    private static int failed(Exception failure, CommandLine command) {
+        if (!isExpected(failure)) {
+            LoggerFactory.getLogger(CommandLines.class).info("The command failed", failure); // shown by --verbose
+        }
+        boolean denied = failure instanceof HttpCallException call && call.isAccessDenied();
+        say(command, failure, denied ? "; check --token-file or --tls-certificate" : "");
+        return exitCodeOf(failure);
+    }
+
+    private static boolean isExpected(Exception failure) {
+        return failure instanceof CommandFailure
+                || failure instanceof HttpCallException
+                || failure instanceof StorageException
+                || failure instanceof TransportException
+                || failure instanceof IllegalArgumentException;
+    }
+
+    private static int exitCodeOf(Throwable failure) {
+        if (failure instanceof CommandFailure known) {
+            return known.exitCode();
+        }
+        if (failure instanceof HttpCallException client && client.outcome() == Outcome.UNKNOWN) {
+            return ExitCode.OUTCOME_UNKNOWN;
+        }
+        return failure instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
+    }
+
+    private static void say(CommandLine command, Exception failure, String more) {
+        String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        String line = message.strip().replaceAll(":\\s*\\R\\s*", ": ").replaceAll("\\s*\\R\\s*", "; ");
+        PrintWriter err = command.getErr();
+        err.println(command.getColorScheme()
+                .errorText(command.getCommandSpec().root().name() + ": " + line + more));
+        err.flush();
+    }
+}

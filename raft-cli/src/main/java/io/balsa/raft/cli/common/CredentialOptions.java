@@ -1,0 +1,82 @@
+package io.balsa.raft.cli.common;
+
+import io.balsa.raft.remote.ClientTls;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options with which a command authenticates. A token is never an argument, because process lists show those. */
+final class CredentialOptions {
+
+    private static final String TOKEN_VARIABLE = "BALSA_TOKEN";
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "File with a bearer token (default: the environment variable " + TOKEN_VARIABLE + ").")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--tls-authorities",
+            paramLabel = "FILE",
+            description = "PEM certificates of the trusted CAs (default: the JVM's).")
+    private @Nullable Path authorities;
+
+    @Option(
+            names = "--tls-certificate",
+            paramLabel = "FILE",
+            description = "PEM client certificate; needs --tls-key and --tls-authorities.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key, in PEM.")
+    private @Nullable Path key;
+
+    @Option(names = "--plaintext", description = "Allow sending the token to other machines without TLS.")
+    private boolean plaintext;
+
+    /** A client builder for these servers. Throws IllegalArgumentException if the options or their files are unusable. */
+    AdminClient.Builder builderFor(List<URI> servers) {
+        AdminClient.Builder client = AdminClient.builder().servers(servers);
+        if (authorities != null
+                && !servers.stream().allMatch(server -> server.getScheme().equals("https"))) {
+            throw new IllegalArgumentException("the TLS options need https:// addresses in --cluster");
+        }
+        try {
+            token().ifPresent(client::token);
+            tls().ifPresent(client::tls);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "cannot read the credentials: " + e.getMessage() + " ("
+                            + e.getClass().getSimpleName() + ")",
+                    e);
+        }
+        return plaintext ? client.plaintext() : client;
+    }
+
+    private Optional<String> token() throws IOException {
+        return tokenFile == null
+                ? Optional.ofNullable(System.getenv(TOKEN_VARIABLE))
+                        .map(String::strip)
+                        .filter(token -> !token.isEmpty())
+                : Optional.of(Files.readString(tokenFile).replace("\uFEFF", "").strip());
+    }
+
+    private Optional<SSLContext> tls() throws IOException {
+        if (certificate == null && key == null) {
+            return authorities == null ? Optional.empty() : Optional.of(ClientTls.trusting(authorities));
+        }
+        if (certificate == null || key == null || authorities == null) {
+            throw new IllegalArgumentException(
+                    "a client certificate needs --tls-certificate, --tls-key and --tls-authorities");
+        }
+        return Optional.of(Tls.pem(certificate, key, authorities).newContext());
+    }
+}

@@ -1,0 +1,233 @@
+package io.balsa.raft.cli.doctor;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Diagnoses a cluster from its health reports. The first matching finding wins; causes precede symptoms. */
+public final class Doctor {
+
+    /** What it can be, with the exit code of {@code balsa doctor}. */
+    public enum Finding {
+        HEALTHY(0),
+        /** No server answers. */
+        NOBODY_ANSWERS(10),
+        /** Servers of different clusters were started together. */
+        WRONG_CLUSTER(11),
+        /** There is no leader, for fewer than a majority of the voters run. */
+        NO_QUORUM(12),
+        /** Servers run that cannot reach one another. */
+        PARTITION(13),
+        /** One server reaches another, which does not reach it. */
+        ONE_WAY_LINK(14),
+        /** A disk has no room. */
+        DISK_FULL(15),
+        /** A disk does not answer. */
+        DISK_STALLED(16),
+        /** The state machine of a server is not like the others. */
+        DIVERGED(17),
+        /** A server lacks many entries. */
+        LAGGING(18),
+        /** The cluster works, but not all of its servers do. */
+        SERVER_DOWN(19),
+        /** There is no leader yet, and no reason why there should be none soon. */
+        ELECTION(20),
+        /** Nothing was found, but some voters were not asked. */
+        INCOMPLETE(21),
+        /** A server reports a problem that has no finding of its own. */
+        UNHEALTHY(22),
+        /** A server holds the data of another cluster with the same name. */
+        FOREIGN_HISTORY(23);
+
+        private final int exitCode;
+
+        Finding(int exitCode) {
+            this.exitCode = exitCode;
+        }
+
+        public int exitCode() {
+            return exitCode;
+        }
+    }
+
+    /**
+     * What the doctor says.
+     *
+     * @param sentence what is wrong, and what to do about it
+     */
+    record Diagnosis(Finding finding, String sentence) {}
+
+    private static final long MANY_ENTRIES = 10_000;
+
+    private final Collection<ServerReport> reports;
+    private final int silent;
+    private final Set<Long> voters;
+    private final Set<Long> answering;
+
+    /** From the reports of all servers that answer, and how many were asked and do not. */
+    Doctor(Collection<ServerReport> reports, int silent) {
+        this.reports = reports;
+        this.silent = silent;
+        this.voters = reports.stream()
+                .flatMap(report -> report.voters().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        this.answering = reports.stream().map(ServerReport::id).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Diagnosis diagnose() {
+        if (reports.isEmpty()) {
+            return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
+        }
+        return wrongCluster()
+                .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
+                .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, "see its log, then restart it"))
+                .or(this::tooFewVoters)
+                .or(() ->
+                        ownProblem("DISK_FULL", Finding.DISK_FULL, "free disk space; the server resumes automatically"))
+                .or(() -> ownProblem(
+                        "DISK_STALLED", Finding.DISK_STALLED, "check the disk; another server leads meanwhile"))
+                .or(() -> ownProblem("DIVERGED", Finding.DIVERGED, "see the log of that server"))
+                .or(this::brokenLinks)
+                .or(() -> ownProblem("BEHIND", Finding.LAGGING, "its state machine is slower than the others"))
+                .or(this::lag)
+                .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
+                .or(this::noLeader)
+                .or(this::missingServers)
+                .or(this::anyProblem)
+                .or(this::unaskedVoters)
+                .orElseGet(() -> new Diagnosis(Finding.HEALTHY, "all " + answering.size() + " servers are healthy"));
+    }
+
+    /** Every problem that any server reports, including kinds that this version does not know. */
+    List<String> problems() {
+        List<String> lines = new ArrayList<>();
+        for (ServerReport report : reports) {
+            report.problems().forEach((kind, text) -> lines.add("server " + report.id() + ": " + kind + ": " + text));
+        }
+        return lines;
+    }
+
+    private Optional<Diagnosis> anyProblem() {
+        return problems().stream().findFirst().map(line -> new Diagnosis(Finding.UNHEALTHY, line));
+    }
+
+    /** Only a voter's own report counts: its peers do not see a stuck apply thread, and notice a crash late. */
+    private Optional<Diagnosis> unaskedVoters() {
+        return missing().isEmpty()
+                ? Optional.empty()
+                : found(Finding.INCOMPLETE, "servers " + answering + " report no problem" + unasked());
+    }
+
+    private Optional<Diagnosis> wrongCluster() {
+        Map<String, List<Long>> clusters = reports.stream()
+                .collect(Collectors.groupingBy(
+                        ServerReport::cluster,
+                        java.util.TreeMap::new,
+                        Collectors.mapping(ServerReport::id, Collectors.toList())));
+        if (clusters.size() < 2) {
+            return Optional.empty();
+        }
+        return found(
+                Finding.WRONG_CLUSTER,
+                "these servers belong to different clusters, " + clusters + ": start them with the same cluster name");
+    }
+
+    private Optional<Diagnosis> ownProblem(String kind, Finding finding, String advice) {
+        return reports.stream()
+                .filter(report -> report.problem(kind).isPresent())
+                .findFirst()
+                .flatMap(report -> found(
+                        finding,
+                        "server " + report.id() + ": " + report.problem(kind).orElse("") + "; " + advice));
+    }
+
+    private Optional<Diagnosis> tooFewVoters() {
+        Set<Long> there = new TreeSet<>(voters);
+        there.retainAll(answering);
+        if (there.size() > voters.size() / 2 || hasLeader()) {
+            return Optional.empty();
+        }
+        return found(
+                Finding.NO_QUORUM,
+                "no quorum: of the voters " + voters + " only " + there + " answer; start " + missing() + unasked());
+    }
+
+    private Set<Long> missing() {
+        Set<Long> missing = new TreeSet<>(voters);
+        missing.removeAll(answering);
+        return missing;
+    }
+
+    /** Whether somebody follows a server that may well lead: not one that was asked and is silent. */
+    private boolean hasLeader() {
+        return reports.stream()
+                .flatMapToLong(report -> report.leader().stream())
+                .anyMatch(leader -> answering.contains(leader) || !wereAllAsked());
+    }
+
+    private boolean wereAllAsked() {
+        return missing().size() <= silent;
+    }
+
+    private String unasked() {
+        return wereAllAsked() ? "" : ", but not all of the voters " + voters + " were asked: name them in --cluster";
+    }
+
+    /** Between servers that run: from whom to whom. */
+    private Optional<Diagnosis> brokenLinks() {
+        for (ServerReport from : reports) {
+            for (ServerReport to : reports) {
+                if (from.broken().containsKey(to.id())) {
+                    boolean both = to.broken().containsKey(from.id());
+                    String reason = from.broken().get(to.id());
+                    return both
+                            ? found(
+                                    Finding.PARTITION,
+                                    "servers " + from.id() + " and " + to.id()
+                                            + " are running but cannot reach each other: " + reason)
+                            : found(
+                                    Finding.ONE_WAY_LINK,
+                                    "one-way partition: server " + from.id() + " cannot reach server " + to.id() + ": "
+                                            + reason);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Diagnosis> lag() {
+        for (ServerReport leader : reports) {
+            for (Map.Entry<Long, Long> lag : leader.lags().entrySet()) {
+                if (leader.leads() && answering.contains(lag.getKey()) && lag.getValue() > MANY_ENTRIES) {
+                    return found(
+                            Finding.LAGGING,
+                            "server " + lag.getKey() + " lags by " + lag.getValue()
+                                    + " entries: it is catching up, or its disk or network is too slow");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Diagnosis> missingServers() {
+        return missing().isEmpty() || silent == 0
+                ? Optional.empty()
+                : found(
+                        Finding.SERVER_DOWN,
+                        "the cluster works, but " + missing() + " of the voters " + voters
+                                + " do not answer: start them" + unasked());
+    }
+
+    private Optional<Diagnosis> noLeader() {
+        return hasLeader() ? Optional.empty() : found(Finding.ELECTION, "no leader is elected: retry in a few seconds");
+    }
+
+    private static Optional<Diagnosis> found(Finding finding, String sentence) {
+        return Optional.of(new Diagnosis(finding, sentence));
+    }
+}

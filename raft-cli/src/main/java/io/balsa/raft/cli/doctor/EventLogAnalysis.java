@@ -1,0 +1,127 @@
+package io.balsa.raft.cli.doctor;
+
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import tools.jackson.databind.JsonNode;
+
+/** Summarizes event logs. Malformed lines, such as one truncated by a crash, are skipped and counted. */
+final class EventLogAnalysis {
+
+    /** A line of the timeline, or a slow operation. */
+    record Entry(Instant time, long node, String type, JsonNode event) {}
+
+    /** What tells the story of a cluster. */
+    private static final Set<String> OF_THE_TIMELINE = Set.of(
+            "node_starting",
+            "node_stopped",
+            "term_changed",
+            "election_started",
+            "election_won",
+            "election_lost",
+            "leader_changed",
+            "member_added",
+            "member_removed",
+            "snapshot_completed",
+            "warning",
+            "error");
+
+    private static final int SLOWEST = 10;
+    private static final int MAX_TIMELINE = 100_000;
+
+    private final Map<String, Long> counts = new TreeMap<>();
+    private final PriorityQueue<Entry> timeline =
+            new PriorityQueue<>(Comparator.comparing(Entry::time).thenComparing(Entry::node));
+    private final PriorityQueue<Entry> slowest =
+            new PriorityQueue<>(Comparator.comparingDouble(EventLogAnalysis::millisOf));
+    private long skipped;
+    private long leftOff;
+
+    /** Reads one more log, compressed or not. */
+    void read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file);
+                InputStream plain = file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in;
+                BufferedReader lines = new BufferedReader(new InputStreamReader(plain, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                add(line);
+            }
+        } catch (EOFException e) {
+            skipped++; // whoever compressed it did not get to its end
+        }
+    }
+
+    private void add(String line) {
+        try {
+            JsonNode event = StrictJson.readObject(line.getBytes(StandardCharsets.UTF_8));
+            String type = event.path("event_type").asString("");
+            Instant time = Instant.parse(event.path("timestamp").asString(""));
+            if (type.isEmpty()) {
+                skipped++;
+                return;
+            }
+            counts.merge(type, 1L, Long::sum);
+            Entry entry = new Entry(time, event.path("node_id").asLong(0), type, event);
+            if (OF_THE_TIMELINE.contains(type)) {
+                timeline.add(entry);
+                if (timeline.size() > MAX_TIMELINE) {
+                    timeline.remove();
+                    leftOff++;
+                }
+            }
+            if (event.path("duration").isNumber()) {
+                slowest.add(entry);
+                if (slowest.size() > SLOWEST) {
+                    slowest.remove();
+                }
+            }
+        } catch (IllegalArgumentException | DateTimeException e) {
+            skipped++;
+        }
+    }
+
+    static double millisOf(Entry entry) {
+        return entry.event.path("duration").asDouble(0);
+    }
+
+    /** How many lines were no events. */
+    long skipped() {
+        return skipped;
+    }
+
+    /** How many events were too old for the timeline. */
+    long leftOff() {
+        return leftOff;
+    }
+
+    /** How many events there are of each type, in the order of their names. */
+    Map<String, Long> counts() {
+        return counts;
+    }
+
+    /** Elections, leaders, members and problems of all servers, by their clocks. */
+    List<Entry> timeline() {
+        return timeline.stream().sorted(timeline.comparator()).toList();
+    }
+
+    /** What took longest, the slowest first. */
+    List<Entry> slowest() {
+        return slowest.stream()
+                .sorted(Comparator.comparingDouble(EventLogAnalysis::millisOf).reversed())
+                .toList();
+    }
+}

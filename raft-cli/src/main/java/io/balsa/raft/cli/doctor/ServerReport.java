@@ -1,0 +1,75 @@
+package io.balsa.raft.cli.doctor;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The fields of a {@code /health} response that the doctor uses.
+ *
+ * @param leader whom it follows, or itself
+ * @param voters ids of those who vote, as it has them in its log
+ * @param problems what it finds wrong, by kind
+ * @param broken why it cannot send to another server, by that one's id
+ * @param lags how many entries other servers lack; only a leader knows
+ */
+record ServerReport(
+        long id,
+        String cluster,
+        boolean leads,
+        OptionalLong leader,
+        Set<Long> voters,
+        Map<String, String> problems,
+        Map<Long, String> broken,
+        Map<Long, Long> lags) {
+
+    static ServerReport of(JsonNode json) {
+        Set<Long> voters = new HashSet<>();
+        Map<Long, Long> lags = new HashMap<>();
+        for (JsonNode member : json.path("members")) {
+            if (member.path("voter").asBoolean(false)) {
+                voters.add(member.path("id").asLong());
+            }
+            if (member.path("lag").isNumber()) {
+                lags.put(member.path("id").asLong(), member.path("lag").asLong());
+            }
+        }
+        Map<String, String> problems = new TreeMap<>();
+        for (JsonNode problem : json.path("problems")) {
+            problems.merge(
+                    problem.path("kind").asString(),
+                    problem.path("sentence").asString(),
+                    (first, next) -> first + "; " + next);
+        }
+        if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
+            problems.put("NOT_READY", "it is not ready to serve");
+        }
+        Map<Long, String> broken = new TreeMap<>();
+        for (JsonNode link : json.path("links")) {
+            String problem = link.path("problem").asString("");
+            if (!link.path("state").asString("").equals("connected") && !problem.isEmpty()) {
+                broken.put(link.path("peer").asLong(), problem);
+            }
+        }
+        JsonNode leader = json.path("leaderId");
+        return new ServerReport(
+                json.path("id").asLong(),
+                json.path("cluster").asString(""),
+                json.path("role").asString("").equals("leader"),
+                leader.isNumber() ? OptionalLong.of(leader.asLong()) : OptionalLong.empty(),
+                voters,
+                problems,
+                broken,
+                lags);
+    }
+
+    /** What it says of a problem of this kind, if it has it. */
+    Optional<String> problem(String kind) {
+        return Optional.ofNullable(problems.get(kind));
+    }
+}

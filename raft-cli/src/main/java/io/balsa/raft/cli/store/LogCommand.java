@@ -1,0 +1,204 @@
+package io.balsa.raft.cli.store;
+
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.ProgressOption;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.StoreInspection;
+import io.balsa.raft.storage.file.StoreReport;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code balsa log}: inspects the data directory of any Balsa application. */
+@Command(
+        name = "log",
+        description = "Inspects any Balsa data directory without changing it.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:done, no corruption found in the data read",
+            "1:corruption found, or failed",
+            "2:usage error, or no readable store"
+        },
+        subcommands = {LogCommand.Info.class, LogCommand.Dump.class, LogCommand.Verify.class, LogSnapshotCommand.class})
+public final class LogCommand implements Runnable {
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "a command is missing: info, dump, verify or snapshot");
+    }
+
+    /** What the commands have in common: they open a store and say what they find. */
+    abstract static class Look implements Callable<Integer> {
+
+        @Option(names = "--data", required = true, paramLabel = "DIR", description = "The server's data directory.")
+        private Path data = Path.of("");
+
+        @Option(names = "--json", description = "Print JSON.")
+        private boolean json;
+
+        @Mixin
+        private final ProgressOption progress = new ProgressOption();
+
+        @Spec
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        private CommandSpec spec;
+
+        /** Looks, and returns the exit code. */
+        abstract int look(StoreInspection store) throws CommandFailure;
+
+        @Override
+        public Integer call() throws CommandFailure {
+            try (StoreInspection store = StoreInspection.of(data)) {
+                return look(store);
+            } catch (CorruptionException e) {
+                throw e; // there is a store, and it is damaged
+            } catch (StorageException e) {
+                throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()));
+            }
+        }
+
+        CommandSpec spec() {
+            return spec;
+        }
+
+        boolean json() {
+            return json;
+        }
+
+        PrintWriter out() {
+            return spec.commandLine().getOut();
+        }
+
+        void printJson(Map<String, @Nullable Object> answer) {
+            out().println(StrictJson.line(answer));
+        }
+
+        StoreInspection.Progress progress() {
+            return progress.start(spec);
+        }
+
+        /** One sentence on standard error, if what is seen may be half of what is being written. */
+        void warnIfInUse(StoreInspection store) {
+            if (store.isInUse()) {
+                warn("a server uses the store in " + data
+                        + ": this output may be stale; stop the server to verify the store");
+            }
+        }
+
+        void warn(String sentence) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println(spec.root().name() + ": " + sentence);
+            err.flush();
+        }
+
+        /** One sentence on standard error for each damage. */
+        int complain(StoreReport report) {
+            report.damage().forEach(damage -> warn(String.valueOf(damage.getMessage())));
+            return report.isSound() ? ExitCode.OK : ExitCode.FAILED;
+        }
+    }
+
+    /** {@code balsa log info}. */
+    @Command(name = "info", description = "Shows the store's identity and contents. Reads the log, but no snapshot.")
+    static final class Info extends Look {
+
+        @Override
+        int look(StoreInspection store) {
+            warnIfInUse(store);
+            StoreReport report = store.overview(progress());
+            if (json()) {
+                printJson(LogJson.report(report));
+            } else {
+                LogText.lines(report).forEach(out()::println);
+            }
+            return complain(report);
+        }
+    }
+
+    /** {@code balsa log verify}. */
+    @Command(
+            name = "verify",
+            description = "Verifies the whole store. The server must be stopped.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {"0:sound", "1:damaged", "2:usage error, or the store is missing, unreadable or in use"})
+    static final class Verify extends Look {
+
+        @Override
+        int look(StoreInspection store) {
+            StoreReport report = store.verify(progress());
+            if (json()) {
+                printJson(LogJson.verdict(report));
+            } else if (report.isSound()) {
+                out().println("sound: " + LogText.log(report.log()) + "; snapshots: "
+                        + report.snapshots().size());
+            } else {
+                out().println("damaged: "
+                        + (report.refusals().isEmpty()
+                                ? "a server can still start with this store"
+                                : "a server cannot start with this store"));
+            }
+            return complain(report);
+        }
+    }
+
+    /** {@code balsa log dump}. */
+    @Command(name = "dump", description = "Prints log entries, one per line, up to the first corrupt one.")
+    static final class Dump extends Look {
+
+        private static final int AT_ONCE = 1000;
+
+        @Option(names = "--from", paramLabel = "INDEX", description = "First index (default: the start of the log).")
+        private long from = 1;
+
+        @Option(names = "--to", paramLabel = "INDEX", description = "Last index (default: the end of the log).")
+        private long to = Long.MAX_VALUE;
+
+        @Override
+        int look(StoreInspection store) {
+            if (from < 1 || to < from) {
+                throw new ParameterException(
+                        spec().commandLine(), "expected 1 <= --from <= --to, got " + from + " and " + to);
+            }
+            warnIfInUse(store);
+            StoreReport report = store.overview(progress());
+            long last = report.log().last().index();
+            long first = report.log().base().index() + 1;
+            if (from > last || to < first) {
+                warn(
+                        first > last
+                                ? "the log has no entries; the next one will be " + first
+                                : "the log has none of these entries, only " + first + " to " + last);
+            }
+            print(store, Math.max(from, first), Math.min(to, last));
+            return complain(report);
+        }
+
+        /** In pieces, as whoever reads this may have enough. */
+        private void print(StoreInspection store, long first, long last) {
+            for (long next = first; next <= last && !out().checkError(); next += AT_ONCE) {
+                store.entries(next, Math.min(last, next + AT_ONCE - 1), entry -> {
+                    if (json()) {
+                        printJson(LogJson.entry(entry));
+                    } else {
+                        out().println(LogText.entry(entry));
+                    }
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.balsa.raft.cli.store;
+
+import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.storage.file.StoreInspection;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+
+/** Initializes a new store from an exported snapshot. */
+public final class Seed {
+
+    private Seed() {}
+
+    /**
+     * Begins an empty directory with what is in {@code file}.
+     *
+     * @param cluster where it must come from; empty if that may be any
+     * @param node whose store it becomes
+     * @return what it begins with
+     * @throws CommandFailure if the file cannot be read, or comes from another cluster
+     * @throws io.balsa.raft.storage.StorageException if there is a store already, or the file is damaged
+     */
+    public static ExportedSnapshot plant(
+            Optional<String> cluster, NodeId node, Path file, Disk disk, StoreInspection.Progress progress)
+            throws CommandFailure {
+        try (InputStream in =
+                new BufferedInputStream(new Reporting(Files.size(file), Files.newInputStream(file), progress))) {
+            ExportedSnapshot exported = ExportedSnapshot.read(in);
+            if (cluster.isPresent() && !exported.cluster().equals(cluster.get())) {
+                throw new CommandFailure(
+                        ExitCode.FAILED,
+                        "the snapshot in " + file + " comes from cluster '" + exported.cluster() + "', not from '"
+                                + cluster.get() + "'");
+            }
+            long storeId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+            OfflineStore.on(disk).seed(new NodeIdentity(exported.cluster(), node, storeId), exported.info(), in);
+            return exported;
+        } catch (IOException e) {
+            String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+            throw new CommandFailure(ExitCode.FAILED, "the snapshot in " + file + " cannot be used: " + reason);
+        }
+    }
+
+    /** Counts bulk reads, the only kind that a BufferedInputStream makes. */
+    private static final class Reporting extends FilterInputStream {
+
+        private final long totalBytes;
+        private final StoreInspection.Progress progress;
+        private long bytes;
+
+        Reporting(long totalBytes, InputStream in, StoreInspection.Progress progress) {
+            super(in);
+            this.totalBytes = totalBytes;
+            this.progress = progress;
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int count = super.read(buffer, offset, length);
+            if (count > 0) {
+                bytes += count;
+                progress.read(bytes, totalBytes);
+            }
+            return count;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.balsa.raft.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
+import io.balsa.raft.cli.doctor.Doctor.Finding;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What follows from what, where a cluster has more than one problem. {@link DoctorTest} has real clusters. */
+@DisplayName("The doctor, from what servers tell,")
+class DiagnosisTest {
+
+    private static final Set<Long> VOTERS = Set.of(1L, 2L, 3L);
+
+    private static ServerReport report(long id, long leader, Map<String, String> problems) {
+        OptionalLong known = leader == 0 ? OptionalLong.empty() : OptionalLong.of(leader);
+        return new ServerReport(id, "balsa", id == leader, known, VOTERS, problems, Map.of(), Map.of());
+    }
+
+    private static ServerReport report(long id, long leader) {
+        return report(id, leader, Map.of());
+    }
+
+    @Test
+    @DisplayName("names the missing majority before the full disk of who is left")
+    void noQuorum() {
+        Diagnosis diagnosis = new Doctor(List.of(report(3, 0, Map.of("DISK_FULL", "the disk is full"))), 2).diagnose();
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.NO_QUORUM);
+    }
+
+    @Test
+    @DisplayName("does not say that a cluster works while it looks for a new leader")
+    void election() {
+        assertThat(new Doctor(List.of(report(2, 0), report(3, 0)), 1).diagnose().finding())
+                .isEqualTo(Finding.ELECTION);
+        assertThat(new Doctor(List.of(report(2, 1), report(3, 1)), 1).diagnose().finding())
+                .as("they have not noticed yet that 1 is gone")
+                .isEqualTo(Finding.ELECTION);
+        assertThat(new Doctor(List.of(report(2, 2), report(3, 2)), 1).diagnose().finding())
+                .isEqualTo(Finding.SERVER_DOWN);
+    }
+
+    @Test
+    @DisplayName("does not call a cluster healthy unless every voter answered")
+    void unasked() {
+        Diagnosis diagnosis = new Doctor(List.of(report(2, 1)), 0).diagnose();
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.INCOMPLETE);
+        assertThat(diagnosis.sentence()).contains("not all of the voters [1, 2, 3] were asked");
+    }
+
+    @Test
+    @DisplayName("names a state machine that is not like the others")
+    void diverged() {
+        Map<String, String> problem = Map.of("DIVERGED", "the state machine of n3 is not like the others");
+        Diagnosis diagnosis = new Doctor(List.of(report(1, 1, problem), report(2, 1), report(3, 1)), 0).diagnose();
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.DIVERGED);
+        assertThat(diagnosis.sentence()).contains("n3");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @EnumSource
+    @DisplayName("shows every kind of problem, and never exits with 0 for one")
+    void everyKind(RaftHealth.Kind kind) {
+        Doctor doctor = new Doctor(List.of(report(1, 1), report(2, 1, Map.of(kind.name(), "cause")), report(3, 1)), 0);
+
+        assertThat(doctor.diagnose().finding().exitCode()).isNotZero();
+        assertThat(doctor.diagnose().sentence()).contains("server 2", "cause");
+        assertThat(doctor.problems()).containsExactly("server 2: " + kind + ": cause");
+    }
+
+    @Test
+    @DisplayName("keeps repeated problems and those of an unknown kind")
+    void unknownKind() {
+        ServerReport report = ServerReport.of(StrictJson.readObject("""
+                {"id": 1, "leaderId": 1, "members": [{"id": 1, "voter": true}],
+                 "problems": [{"kind": "NEW", "sentence": "a"}, {"kind": "NEW", "sentence": "b"}]}""".getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(new Doctor(List.of(report), 0).diagnose())
+                .isEqualTo(new Diagnosis(Finding.UNHEALTHY, "server 1: NEW: a; b"));
+    }
+}

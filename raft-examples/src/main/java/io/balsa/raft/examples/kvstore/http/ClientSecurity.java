@@ -1,0 +1,85 @@
+package io.balsa.raft.examples.kvstore.http;
+
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.text.Endpoint;
+import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
+
+/** Server options for client authentication. Without any of them the client port is open to all who reach it. */
+public final class ClientSecurity {
+
+    @Option(
+            names = "--http-access",
+            paramLabel = "FILE",
+            description = "Grants read, write and admin rights to tokens and client certificates.")
+    private @Nullable Path grants;
+
+    @Option(
+            names = "--http-tls-certificate",
+            paramLabel = "FILE",
+            description = "This server's PEM certificate for HTTPS to clients; needs the next two options.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--http-tls-key", paramLabel = "FILE", description = "Its private key, in PEM.")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--http-tls-authorities",
+            paramLabel = "FILE",
+            description = "PEM certificates of its CA and of the CAs trusted for clients.")
+    private @Nullable Path authorities;
+
+    @Option(
+            names = "--http-plaintext",
+            description = "Serve other machines without TLS or without --http-access; for trusted networks only.")
+    private boolean plaintext;
+
+    public boolean usesTls() {
+        return certificate != null || key != null || authorities != null;
+    }
+
+    Optional<SSLContext> tls() throws IOException {
+        if (!usesTls()) {
+            return Optional.empty();
+        }
+        if (certificate == null || key == null || authorities == null) {
+            throw new IllegalArgumentException(
+                    "--http-tls-certificate, --http-tls-key and --http-tls-authorities must be used together");
+        }
+        return Optional.of(Tls.pem(certificate, key, authorities).newContext());
+    }
+
+    AccessControl access(Endpoint listen, Optional<SSLContext> tls) throws IOException {
+        InetAddress address = InetAddress.getByName(listen.host());
+        boolean unconfigured = grants == null && tls.isEmpty();
+        if (unconfigured && !plaintext && !address.isLoopbackAddress()) {
+            LoggerFactory.getLogger(ClientSecurity.class)
+                    .warn(
+                            "Anyone who can reach {} can read, write and administer the store; use --http-access with TLS,"
+                                    + " or confirm with --http-plaintext",
+                            listen);
+        }
+        AccessControl access = unconfigured || plaintext ? readGrants().allowingPlaintext() : readGrants();
+        access.checkListener(address, tls);
+        return access;
+    }
+
+    private AccessControl readGrants() throws IOException {
+        try {
+            return (grants == null
+                            ? AccessControl.builder()
+                            : AccessControl.builder().file(grants))
+                    .build();
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read --http-access " + grants + " (" + e.getClass().getSimpleName() + ")", e);
+        }
+    }
+}

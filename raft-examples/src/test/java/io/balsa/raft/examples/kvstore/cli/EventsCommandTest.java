@@ -1,0 +1,104 @@
+package io.balsa.raft.examples.kvstore.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.event.EventLevel;
+import io.balsa.raft.event.EventLogConfig;
+import io.balsa.raft.examples.kvstore.KvStoreMain;
+import io.balsa.raft.examples.kvstore.state.KvCodec;
+import io.balsa.raft.examples.kvstore.state.KvCommand;
+import io.balsa.raft.examples.kvstore.state.KvStateMachine;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+@DisplayName("kvstore events")
+class EventsCommandTest {
+
+    private final StringWriter out = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    private int execute(String... arguments) {
+        out.getBuffer().setLength(0);
+        return KvStoreMain.commandLine().setOut(new PrintWriter(out, true)).execute(arguments);
+    }
+
+    /** What two real nodes have written, each a cluster of its own; one log was cut short, the other put aside. */
+    private List<Path> logs() throws Exception {
+        for (long id = 1; id <= 2; id++) {
+            try (LocalNetwork network = new LocalNetwork(id);
+                    RaftNode node = RaftNode.builder()
+                            .cluster("test")
+                            .id(id)
+                            .member(id, "local:" + id)
+                            .stateMachine(new KvStateMachine())
+                            .storage(new MemoryStorage())
+                            .transport(network.transport())
+                            .events(EventLogConfig.json(EventLevel.DEBUG, directory.resolve("n" + id))
+                                    .create())
+                            .build()) {
+                node.start();
+                node.awaitLeader().get(30, TimeUnit.SECONDS);
+                node.propose(KvCodec.encode(new KvCommand.Delete("key"))).get(30, TimeUnit.SECONDS);
+            }
+        }
+        Files.writeString(directory.resolve("n1"), "{\"timestamp\":\"2026-05-01T10:0", StandardOpenOption.APPEND);
+        Path compressed = directory.resolve("n2.gz");
+        try (OutputStream zipped = new GZIPOutputStream(Files.newOutputStream(compressed))) {
+            Files.copy(directory.resolve("n2"), zipped);
+        }
+        return List.of(directory.resolve("n1"), compressed);
+    }
+
+    @Test
+    @DisplayName("counts events, merges the timelines of several servers, and skips what is none")
+    void analyses() throws Exception {
+        List<Path> logs = logs();
+
+        assertThat(execute("events", logs.get(0).toString(), logs.get(1).toString()))
+                .isZero();
+
+        assertThat(out.toString())
+                .startsWith("event statistics")
+                .containsPattern("leader_changed +4\\R")
+                .containsPattern("timeline\\R.* node=1 node_starting")
+                .containsPattern("node=2 election_won term=1 vote_count=1 duration=")
+                .containsPattern("slowest\\R.*duration=")
+                .endsWith("1 lines were skipped: not events" + System.lineSeparator());
+    }
+
+    @Test
+    @DisplayName("says the same to programs")
+    void writesJson() throws Exception {
+        assertThat(execute("events", "--json", logs().get(0).toString())).isZero();
+
+        JsonNode json = StrictJson.readObject(out.toString().getBytes(StandardCharsets.UTF_8));
+        assertThat(json.path("counts").path("node_started").asInt()).isEqualTo(1);
+        assertThat(json.path("skippedLines").asInt()).isEqualTo(1);
+        assertThat(json.path("timeline").get(0).path("event_type").asString()).isEqualTo("node_starting");
+    }
+
+    @Test
+    @DisplayName("fails in a sentence if there is no such file")
+    void needsAFile() throws IOException {
+        assertThat(execute("events", directory.resolve("none").toString())).isEqualTo(1);
+    }
+}

@@ -1,0 +1,267 @@
+package io.balsa.raft.remote.admin;
+
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.Levels;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.remote.admin.json.AdminJson;
+import io.balsa.raft.remote.admin.json.Refusals;
+import io.balsa.raft.remote.admin.json.Reply;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Request;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.text.Numbers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one authorized admin request on its node, blocking the request's thread. */
+final class AdminCall {
+
+    private static final Logger log = LoggerFactory.getLogger(AdminApi.class);
+    private static final Duration LONGEST = Duration.ofMinutes(6); // more than a node lets a new member take
+
+    private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(20);
+    private static final long NO_INDEX = -1; // where no membership stands, so a change on that condition is refused
+
+    private final RaftNode node;
+    private final AddressBook addresses;
+    private final Downloads downloads;
+    private final Request request;
+
+    AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Request request) {
+        this.node = node;
+        this.addresses = addresses;
+        this.downloads = downloads;
+        this.request = request;
+    }
+
+    Response run(AdminRoute route) throws IOException {
+        OptionalLong ifIndex = request.parameter(AdminRoute.IF_INDEX).stream()
+                .mapToLong(AdminCall::index)
+                .findFirst();
+        try {
+            boolean reads = request.exchange().method().equals("GET");
+            return switch (route.kind()) {
+                case MEMBERS ->
+                    reads ? Reply.json(200, AdminJson.members(node, addresses::clientAddress)) : add(ifIndex);
+                case SNAPSHOT -> reads ? latestSnapshot() : takeSnapshot();
+                case FEATURES -> reads ? features() : activate();
+                case EXPORT -> export();
+                case TRANSFER -> transfer();
+                case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> change(changeOf(route, ifIndex));
+            };
+        } catch (IllegalArgumentException e) {
+            throw new HttpProblem(400, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static long index(String text) {
+        long index;
+        try {
+            index = Numbers.parseLong(text);
+        } catch (IllegalArgumentException e) {
+            index = NO_INDEX;
+        }
+        if (index < 0) {
+            throw new HttpProblem(400, AdminRoute.IF_INDEX + " must be a number, not '" + text + "'");
+        }
+        return index;
+    }
+
+    private String peerAddress(String text) {
+        return ServerUrls.peerAddress(text, node.status().membership());
+    }
+
+    private Response add(OptionalLong ifIndex) throws IOException {
+        AdminJson.NewMember added = AdminJson.readNewMember(request.body());
+        Member member = Member.of(added.id(), peerAddress(added.address()));
+        MembershipChange change = MembershipChange.begin();
+        if (added.replaces().isPresent()) {
+            change = change.remove(NodeId.of(added.replaces().getAsLong()));
+        }
+        change = added.voter() ? change.addVoter(member) : change.addLearner(member);
+        return change(conditional(change, ifIndex));
+    }
+
+    private MembershipChange changeOf(AdminRoute route, OptionalLong ifIndex) {
+        NodeId id = NodeId.of(route.id());
+        byte[] body = request.body();
+        MembershipChange begin = MembershipChange.begin();
+        return switch (route.kind()) {
+            case ADDRESS -> {
+                String address = peerAddress(AdminJson.readAddress(body));
+                yield alter(id, ifIndex, member -> member.withAddress(address));
+            }
+            case PRIORITY -> {
+                int priority = AdminJson.readPriority(body);
+                yield alter(id, ifIndex, member -> member.withPriority(priority));
+            }
+            default -> {
+                AdminJson.readNothing(body);
+                yield conditional(
+                        switch (route.kind()) {
+                            case PROMOTE -> begin.promote(id);
+                            case DEMOTE -> begin.demote(id);
+                            default -> begin.remove(id);
+                        },
+                        ifIndex);
+            }
+        };
+    }
+
+    private static MembershipChange conditional(MembershipChange change, OptionalLong ifIndex) {
+        return ifIndex.isPresent() ? change.onlyIfAt(ifIndex.getAsLong()) : change;
+    }
+
+    /** The rest of the member stays as it is: so this is always made of what is there, on the condition that it still is. */
+    private MembershipChange alter(NodeId id, OptionalLong ifIndex, UnaryOperator<Member> alteration) {
+        RaftStatus status = node.status();
+        Member present = status.membership().member(id).orElseGet(() -> new Member(id, "unknown"));
+        long seen = status.membershipIndex();
+        return MembershipChange.begin()
+                .alter(alteration.apply(present))
+                .onlyIfAt(ifIndex.orElse(seen) == seen ? seen : NO_INDEX);
+    }
+
+    private Response change(MembershipChange change) throws IOException {
+        CompletableFuture<Membership> future = node.membership().change(change);
+        return await(future, membership -> Reply.json(200, AdminJson.changed(membership, node.status())));
+    }
+
+    private Response transfer() throws IOException {
+        OptionalLong target = AdminJson.readTarget(request.body());
+        CompletableFuture<NodeId> future =
+                target.isPresent() ? node.transferLeadership(target.getAsLong()) : node.transferLeadership();
+        return await(future, leader -> Reply.json(200, Map.of("leaderId", leader.value())));
+    }
+
+    private Response features() throws IOException {
+        return await(node.features().status(), status -> Reply.json(200, AdminJson.features(status)));
+    }
+
+    private Response activate() throws IOException {
+        AdminJson.Activation wanted = AdminJson.readActivation(request.body());
+        CompletableFuture<Levels> future = node.features()
+                .status()
+                .thenCompose(status -> node.features()
+                        .activate(new Levels(
+                                wanted.library(),
+                                wanted.application().orElse(status.active().application()))));
+        return await(future, active -> Reply.json(200, Map.of("active", AdminJson.levels(active))));
+    }
+
+    private Response latestSnapshot() {
+        Optional<SnapshotInfo> latest = node.snapshots().latest();
+        return latest.map(info -> Reply.json(200, AdminJson.snapshot(info)))
+                .orElseGet(() -> Response.error(404, "there is no snapshot on this server yet"));
+    }
+
+    private Response takeSnapshot() throws IOException {
+        AdminJson.readNothing(request.body());
+        return await(node.snapshots().trigger(), info -> Reply.json(200, AdminJson.snapshot(info)));
+    }
+
+    /** Exports every write that was acknowledged before the request, unless it asks for {@code consistency=local}. */
+    private Response export() throws IOException {
+        return switch (request.parameter(AdminRoute.CONSISTENCY).orElse("linearizable")) {
+            case "local" -> exportLatest();
+            case "linearizable", "lease" -> await(node.snapshots().covering(readIndex()), covering -> exportLatest());
+            default -> throw new HttpProblem(400, "consistency must be linearizable, lease or local");
+        };
+    }
+
+    private long readIndex() {
+        CompletableFuture<Long> future = node.readIndex();
+        try {
+            return future.get(READ_INDEX_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new HttpProblem(
+                    503,
+                    "this server cannot confirm that it has every acknowledged write ("
+                            + (e.getCause() == null ? "timed out" : e.getCause().getMessage())
+                            + "); to accept a stale backup, use ?consistency=local or --local");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HttpProblem(503, "this server is stopping");
+        } finally {
+            future.cancel(false);
+        }
+    }
+
+    private Response exportLatest() throws IOException {
+        Downloads.Download download = downloads.next();
+        boolean sending = false;
+        try {
+            Response response = await(
+                    node.snapshots().export(download.file()),
+                    info -> Response.stream("application/octet-stream", Files.size(download.file()), download)
+                            .with("Content-Disposition", "attachment; filename=\"snapshot-" + info.index() + "\""));
+            sending = response.status() == 200;
+            return response;
+        } finally {
+            if (!sending) {
+                download.close();
+            }
+        }
+    }
+
+    private interface Success<T> {
+        Response respond(T result) throws IOException;
+    }
+
+    private <T> Response await(CompletableFuture<T> future, Success<T> success) throws IOException {
+        try {
+            return success.respond(future.get(LONGEST.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (ExecutionException e) {
+            return failed(e.getCause());
+        } catch (TimeoutException e) {
+            return Reply.outcomeUnknown();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Reply.outcomeUnknown();
+        } finally {
+            future.cancel(false);
+        }
+    }
+
+    private Response failed(@Nullable Throwable cause) {
+        if (cause instanceof IllegalArgumentException invalid) {
+            return Response.error(400, String.valueOf(invalid.getMessage()));
+        }
+        if (cause instanceof ChangeRefusedException refused) {
+            return Refusals.reply(refused);
+        }
+        if (cause instanceof NotLeaderException notLeader) {
+            String query = request.exchange().rawQuery();
+            return addresses.toLeader(
+                    node.identity().node(), notLeader, request.path() + (query.isEmpty() ? "" : "?" + query));
+        }
+        if (cause instanceof RaftException failure && failure.outcome() == Outcome.NOT_APPLIED) {
+            return Response.error(503, String.valueOf(failure.getMessage()));
+        }
+        if (!(cause instanceof RaftException)) {
+            log.warn("Admin request failed unexpectedly", cause);
+        }
+        return Reply.outcomeUnknown();
+    }
+}

@@ -1,0 +1,297 @@
+package io.balsa.raft.remote.admin;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A client of the admin API of one Raft group. It is thread-safe, and every call blocks.
+ *
+ * <pre>{@code
+ * AdminClient admin = AdminClient.builder().servers(addresses).token(token).build();
+ * admin.replace(2, 4, "https://node4:7001");
+ * admin.backup(addresses.get(0), Path.of("backup"), ReadPolicy.LINEARIZABLE, (bytes, total) -> {});
+ * }</pre>
+ *
+ * <p>Methods that take a server ask that server, once. The others find the leader, and retry only while the request
+ * certainly had no effect. Results are the JSON documents listed in {@code docs/cli.md}. Failures throw
+ * {@link HttpCallException}.
+ */
+public final class AdminClient {
+
+    private static final String MEMBERS = "/admin/members";
+    private static final String FEATURES = "/admin/features";
+    private static final String SNAPSHOT = "/admin/snapshot";
+    private static final String EXPORT = "/admin/snapshot/export";
+
+    private final ClusterHttpClient http;
+    private final int group;
+    private final OptionalLong expectedIndex;
+
+    /** Observes a download, on the thread that started it. */
+    @FunctionalInterface
+    public interface Progress {
+
+        /** Reports the bytes received so far. The total is 0 while it is unknown. */
+        void transferred(long bytes, long totalBytes);
+    }
+
+    private AdminClient(ClusterHttpClient http, int group, OptionalLong expectedIndex) {
+        this.http = http;
+        this.group = group;
+        this.expectedIndex = expectedIndex;
+    }
+
+    /** A builder, which needs at least {@link Builder#servers}. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** The underlying client, for a service's own routes on the same servers. */
+    public ClusterHttpClient http() {
+        return http;
+    }
+
+    /** A server's role, term, log positions and performance. */
+    public JsonNode status(URI server) {
+        return ask(server, "GET", "/stats");
+    }
+
+    /** A server's problems and the state of its links. */
+    public JsonNode health(URI server) {
+        return ask(server, "GET", "/health");
+    }
+
+    /** The membership as a server knows it. Only the leader reports replication progress. */
+    public JsonNode members(URI server) {
+        return ask(server, "GET", MEMBERS);
+    }
+
+    /** A view whose membership changes are refused unless the membership still has this {@code index}. */
+    public AdminClient onlyIfAt(long index) {
+        return new AdminClient(http, group, OptionalLong.of(index));
+    }
+
+    /** Adds a joining node, waits until it has caught up and promotes it. Like all changes, returns the new membership. */
+    public JsonNode addVoter(long id, String peerAddress) {
+        return change("POST", "", Map.of("id", id, "address", peerAddress, "voter", true));
+    }
+
+    /** Adds a joining node as a learner. */
+    public JsonNode addLearner(long id, String peerAddress) {
+        return change("POST", "", Map.of("id", id, "address", peerAddress, "voter", false));
+    }
+
+    /** Atomically replaces a member with a joining node, once that has caught up. */
+    public JsonNode replace(long oldId, long id, String peerAddress) {
+        return change("POST", "", Map.of("id", id, "address", peerAddress, "replace", oldId));
+    }
+
+    /** Removes a member. */
+    public JsonNode remove(long id) {
+        return change("DELETE", "/" + id, Map.of());
+    }
+
+    /** Promotes a caught-up learner to voter. */
+    public JsonNode promote(long id) {
+        return change("POST", "/" + id + "/promote", Map.of());
+    }
+
+    /** Demotes a voter to learner. */
+    public JsonNode demote(long id) {
+        return change("POST", "/" + id + "/demote", Map.of());
+    }
+
+    /** Changes a member's peer address. */
+    public JsonNode changeAddress(long id, String peerAddress) {
+        return change("POST", "/" + id + "/address", Map.of("address", peerAddress));
+    }
+
+    /** Changes a member's election priority, 0 to 100. */
+    public JsonNode changePriority(long id, int priority) {
+        return change("POST", "/" + id + "/priority", Map.of("priority", priority));
+    }
+
+    /** Transfers leadership to a voter that the leader chooses, and returns its {@code leaderId}. */
+    public JsonNode transferLeadership() {
+        return askLeader("POST", "/admin/transfer", Map.of());
+    }
+
+    /** Transfers leadership to this voter. */
+    public JsonNode transferLeadership(long id) {
+        return askLeader("POST", "/admin/transfer", Map.of("target", id));
+    }
+
+    /** The active feature levels and what each member supports, from any server. */
+    public JsonNode features() {
+        return askLeader("GET", FEATURES, Map.of());
+    }
+
+    /**
+     * Raises the feature levels, which cannot be undone.
+     *
+     * @param library empty for the latest level that the leader knows
+     * @param application empty to keep the active level
+     */
+    public JsonNode activate(OptionalInt library, OptionalInt application) {
+        Map<String, Integer> levels = new LinkedHashMap<>();
+        library.ifPresent(level -> levels.put("library", level));
+        application.ifPresent(level -> levels.put("application", level));
+        return askLeader("POST", FEATURES, levels);
+    }
+
+    /** Takes a snapshot on this server. */
+    public JsonNode snapshot(URI server) {
+        return ask(server, "POST", SNAPSHOT);
+    }
+
+    /**
+     * Downloads a snapshot to a new file, which appears only once it is complete, verified and synced.
+     *
+     * @param policy {@code LOCAL} needs no quorum but may miss acknowledged writes; any other includes them all
+     */
+    public SnapshotInfo backup(URI server, Path file, ReadPolicy policy, Progress progress) {
+        if (Files.exists(file)) {
+            throw new HttpCallException(Outcome.NOT_APPLIED, "the file " + file + " already exists");
+        }
+        try (BackupFile backup = new BackupFile(file)) {
+            export(server, backup.partial(), policy, progress).requireSuccess();
+            SnapshotInfo info = backup.publish();
+            long bytes = Files.size(file);
+            progress.transferred(bytes, bytes);
+            return info;
+        } catch (IOException e) {
+            throw new HttpCallException(
+                    Outcome.NOT_APPLIED, "cannot back up " + server + " to " + file + ": " + e.getMessage());
+        }
+    }
+
+    private HttpAnswer export(URI server, Path file, ReadPolicy policy, Progress progress) throws IOException {
+        boolean local = policy == ReadPolicy.LOCAL;
+        if (local) {
+            snapshotUnlessUpToDate(server);
+        }
+        String query = "?consistency=" + (local ? "local" : "linearizable");
+        HttpAnswer answer = http.download(server, inGroup(EXPORT + query), file, progress);
+        if (answer.status() != 400 || group != 0) {
+            return answer;
+        }
+        // kvstore 0.1.0 takes no parameter, and exports whichever snapshot it has.
+        if (!local) {
+            ask(server, "GET", "/size"); // a linearizable read as the barrier
+            snapshotUnlessUpToDate(server);
+        }
+        return http.download(server, EXPORT, file, progress);
+    }
+
+    private void snapshotUnlessUpToDate(URI server) {
+        HttpAnswer taken = http.sendTo(server, "POST", inGroup(SNAPSHOT));
+        if (!taken.field("reason").equals(ChangeRefusal.NOTHING_TO_SNAPSHOT.name())) {
+            taken.requireSuccess();
+        }
+    }
+
+    private JsonNode change(String method, String path, Map<String, ?> body) {
+        String query = expectedIndex.isPresent() ? "?ifIndex=" + expectedIndex.getAsLong() : "";
+        return askLeader(method, MEMBERS + path + query, body);
+    }
+
+    private JsonNode askLeader(String method, String path, Map<String, ?> body) {
+        byte[] json = body.isEmpty() ? new byte[0] : StrictJson.write(body);
+        return http.sendLongRunning(method, inGroup(path), json)
+                .requireSuccess()
+                .json();
+    }
+
+    private JsonNode ask(URI server, String method, String path) {
+        return http.sendTo(server, method, inGroup(path)).requireSuccess().json();
+    }
+
+    private String inGroup(String path) {
+        return group == 0 ? path : path + (path.contains("?") ? "&" : "?") + "group=" + group;
+    }
+
+    /** Configures an {@link AdminClient}. Invalid values throw IllegalArgumentException. */
+    public static final class Builder {
+
+        private List<URI> servers = List.of();
+        private int group;
+        private Duration timeout = Duration.ofMinutes(6);
+        private Optional<String> token = Optional.empty();
+        private Optional<SSLContext> tls = Optional.empty();
+        private boolean plaintext;
+
+        private Builder() {}
+
+        /** The client addresses of one or more servers. */
+        public Builder servers(List<URI> addresses) {
+            servers = addresses.stream()
+                    .map(address -> ServerUrls.parse(address.toString()))
+                    .toList();
+            return this;
+        }
+
+        /** The Raft group; 0 by default. */
+        public Builder group(int id) {
+            if (id < 0) {
+                throw new IllegalArgumentException("the group must not be negative: " + id);
+            }
+            group = id;
+            return this;
+        }
+
+        /** The limit for a call, or for a stall in a backup. The default of six minutes lets a new member catch up. */
+        public Builder timeout(Duration limit) {
+            if (limit.isZero() || limit.isNegative()) {
+                throw new IllegalArgumentException("the timeout must be positive");
+            }
+            timeout = limit;
+            return this;
+        }
+
+        /** A bearer token. It is sent only over TLS or to loopback, unless {@link #plaintext} is set. */
+        public Builder token(String value) {
+            if (!value.matches("[!-~]+")) {
+                throw new IllegalArgumentException("a token must be one word of printable ASCII characters");
+            }
+            token = Optional.of(value);
+            return this;
+        }
+
+        /** The trusted CAs and any client certificate for {@code https} addresses; the JVM's by default. */
+        public Builder tls(SSLContext context) {
+            tls = Optional.of(context);
+            return this;
+        }
+
+        /** Allows sending the token unencrypted to other machines. */
+        public Builder plaintext() {
+            plaintext = true;
+            return this;
+        }
+
+        /** Creates the client, without connecting. */
+        public AdminClient build() {
+            if (servers.isEmpty()) {
+                throw new IllegalArgumentException("an admin client needs at least one server");
+            }
+            return new AdminClient(
+                    new ClusterHttpClient(servers, timeout, token, tls, plaintext), group, OptionalLong.empty());
+        }
+    }
+}

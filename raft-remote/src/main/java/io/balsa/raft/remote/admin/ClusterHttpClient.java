@@ -1,0 +1,350 @@
+package io.balsa.raft.remote.admin;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * A blocking, thread-safe HTTP client that finds the leader and retries when that is safe. It carries {@link AdminClient}'s
+ * requests, and can carry a service's own if they use the same status codes and answer with JSON or octet streams.
+ *
+ * <p>After 307, 503 or a refused connection, the request had no effect and is retried until the deadline. After 504, a
+ * proxy's 502, a broken connection or a timeout, the outcome is unknown and only reads are retried. A request that gets
+ * no other response throws {@link HttpCallException}.
+ */
+public final class ClusterHttpClient {
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(3); // includes the handshake
+    private static final String JSON = "application/json";
+    private static final String BINARY = "application/octet-stream";
+    private static final long PROGRESS_MILLIS = 100;
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(500);
+    private static final long FIRST_PAUSE_MILLIS = 10;
+    private static final long LONGEST_PAUSE_MILLIS = 200;
+
+    private final List<URI> cluster;
+    private final Duration timeout;
+    private final Optional<String> token;
+    private final boolean plaintext;
+    private final HttpClient http;
+    private volatile URI preferred;
+
+    private enum UnknownOutcome {
+        FAIL,
+        RETRY
+    }
+
+    ClusterHttpClient(
+            List<URI> cluster, Duration timeout, Optional<String> token, Optional<SSLContext> tls, boolean plaintext) {
+        this.cluster = cluster;
+        this.timeout = timeout;
+        this.token = token;
+        this.plaintext = plaintext;
+        this.preferred = cluster.get(0);
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .connectTimeout(
+                        cluster.stream().anyMatch(ClusterHttpClient::isTls) ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT);
+        tls.ifPresent(builder::sslContext);
+        this.http = builder.build();
+    }
+
+    /** Asks this server first the next time, instead of the one that answered last. */
+    public void beginWith(URI server) {
+        preferred = server;
+    }
+
+    /** Sends a request that a healthy server answers within four seconds. The path includes any query. */
+    public HttpAnswer send(String method, String path, byte[] body) {
+        return send(method, path, body, UnknownOutcome.FAIL, ATTEMPT_TIMEOUT);
+    }
+
+    /** Like {@link #send(String, String, byte[])}, but also retries after an unknown outcome. */
+    public HttpAnswer sendIdempotent(String method, String path, byte[] body) {
+        return send(method, path, body, UnknownOutcome.RETRY, ATTEMPT_TIMEOUT);
+    }
+
+    /** Sends a request that may take the client's whole timeout on one server. */
+    public HttpAnswer sendLongRunning(String method, String path, byte[] body) {
+        return send(method, path, body, UnknownOutcome.FAIL, timeout);
+    }
+
+    /** Sends a request without a body to one server, once. */
+    public HttpAnswer sendTo(URI server, String method, String path) {
+        try {
+            return answerOf(server, exchange(server, method, path, new byte[0], timeout));
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            throw new HttpCallException(Outcome.NOT_APPLIED, server + " does not answer: it cannot be reached");
+        } catch (SSLHandshakeException e) {
+            throw new HttpCallException(
+                    Outcome.NOT_APPLIED, "the TLS handshake with " + server + " failed: " + reasonOf(e));
+        } catch (IOException e) {
+            Outcome outcome = method.equals("GET") ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
+            throw new HttpCallException(outcome, server + " does not answer: " + reasonOf(e));
+        }
+    }
+
+    /** Writes a successful response to an existing, empty file. The timeout limits each stall, not the transfer. */
+    HttpAnswer download(URI server, String path, Path file, AdminClient.Progress progress) throws IOException {
+        AtomicLong total = new AtomicLong();
+        CompletableFuture<HttpResponse<byte[]>> future =
+                http.sendAsync(request(server, path).build(), response -> {
+                    if (response.statusCode() != 200 || !hasType(response.headers(), BINARY)) {
+                        return HttpResponse.BodySubscribers.ofByteArray();
+                    }
+                    total.set(response.headers()
+                            .firstValueAsLong("Content-Length")
+                            .orElse(0));
+                    return HttpResponse.BodySubscribers.mapping(
+                            HttpResponse.BodySubscribers.ofFile(file, StandardOpenOption.WRITE),
+                            written -> new byte[0]);
+                });
+        try {
+            return answerOf(server, awaitDownload(future, file, bytes -> progress.transferred(bytes, total.get())));
+        } catch (ExecutionException e) {
+            throw new IOException(reasonOf(Objects.requireNonNullElse(e.getCause(), e)), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HttpCallException(Outcome.NOT_APPLIED, "the request was interrupted");
+        } finally {
+            future.cancel(true);
+        }
+    }
+
+    private <T> T awaitDownload(CompletableFuture<T> future, Path file, LongConsumer progress)
+            throws IOException, ExecutionException, InterruptedException {
+        long seenBytes = 0;
+        long seenNanos = System.nanoTime();
+        while (System.nanoTime() - seenNanos < timeout.toNanos()) {
+            try {
+                return future.get(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                long bytes = Files.size(file);
+                if (bytes > seenBytes) {
+                    seenBytes = bytes;
+                    seenNanos = System.nanoTime();
+                    progress.accept(bytes);
+                }
+            }
+        }
+        throw new IOException("no data for " + timeout.toMillis() + " ms");
+    }
+
+    private HttpRequest.Builder request(URI server, String path) throws ConnectException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server + path));
+        if (token.isPresent()) {
+            if (!plaintext && !isTls(server) && !isLoopback(server)) {
+                throw new HttpCallException(
+                        Outcome.NOT_APPLIED,
+                        "refusing to send the token unencrypted to " + server + ": use https://, or allow plaintext");
+            }
+            request.header("Authorization", "Bearer " + token.get());
+        }
+        return request;
+    }
+
+    private static boolean isLoopback(URI server) throws ConnectException {
+        InetAddress address = new InetSocketAddress(server.getHost(), 0).getAddress();
+        if (address == null) {
+            throw new ConnectException("unknown host");
+        }
+        return address.isLoopbackAddress();
+    }
+
+    private static HttpAnswer answerOf(URI server, HttpResponse<byte[]> response) {
+        if (!hasType(response.headers(), JSON) && !hasType(response.headers(), BINARY)) {
+            throw new HttpCallException(
+                    response.statusCode(),
+                    "",
+                    server + " answered " + response.statusCode()
+                            + ", but not as a Balsa service does: use its client address (kvstore's --http address), not its peer address");
+        }
+        return new HttpAnswer(response.statusCode(), response.body());
+    }
+
+    private static boolean hasType(HttpHeaders headers, String type) {
+        return headers.firstValue("Content-Type").orElse("").startsWith(type);
+    }
+
+    private HttpAnswer send(
+            String method, String path, byte[] body, UnknownOutcome whenUnknown, Duration longestAttempt) {
+        Attempts attempts = new Attempts(longestAttempt);
+        while (true) {
+            URI server = attempts.next;
+            String failure;
+            boolean mayHaveHappened = false;
+            try {
+                HttpResponse<byte[]> response = exchange(server, method, path, body, attempts.allowed());
+                switch (response.statusCode()) {
+                    case 307 -> {
+                        Optional<URI> leader =
+                                response.headers().firstValue("Location").flatMap(location -> serverOf(location, path));
+                        if (leader.isPresent() && isTls(server) && !isTls(leader.get())) {
+                            failure = server + " redirects to plain HTTP; list the https address of every server";
+                        } else if (attempts.redirected(leader)) {
+                            continue;
+                        } else {
+                            failure = server + " still redirected at the redirect limit or deadline";
+                        }
+                    }
+                    case 503 -> failure = server + " answered: " + sentenceOf(response);
+                    case 502, 504 -> {
+                        failure = server + " does not know the outcome";
+                        mayHaveHappened = true;
+                    }
+                    default -> {
+                        HttpAnswer answer = answerOf(server, response);
+                        preferred = server;
+                        return answer;
+                    }
+                }
+            } catch (ConnectException | HttpConnectTimeoutException e) {
+                failure = server + " cannot be reached";
+            } catch (SSLHandshakeException e) {
+                failure = "the TLS handshake with " + server + " failed: " + reasonOf(e);
+            } catch (IOException e) {
+                failure = server + " did not answer: " + reasonOf(e);
+                mayHaveHappened = true;
+            }
+            attempts.failed(failure, mayHaveHappened && !method.equals("GET"), whenUnknown);
+        }
+    }
+
+    private HttpResponse<byte[]> exchange(URI server, String method, String path, byte[] body, Duration allowed)
+            throws IOException {
+        HttpRequest request = request(server, path)
+                .timeout(allowed)
+                .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
+                .build();
+        try {
+            return http.send(request, BodyHandlers.ofByteArray());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HttpCallException(Outcome.UNKNOWN, "the request was interrupted");
+        }
+    }
+
+    private static String sentenceOf(HttpResponse<byte[]> response) {
+        try {
+            return StrictJson.readObject(response.body()).path("error").asString("" + response.statusCode());
+        } catch (IllegalArgumentException e) {
+            return "" + response.statusCode();
+        }
+    }
+
+    private static String reasonOf(Throwable failure) {
+        return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+    }
+
+    /** Where one request goes next, and for how long. */
+    private final class Attempts {
+
+        private static final int REDIRECTS_IN_A_ROW = 3;
+
+        private final long deadline = System.nanoTime() + timeout.toNanos();
+        // An attempt that is given up at once only turns "nothing happened" into "nobody knows".
+        private final long leastNanos = Math.min(SHORTEST_ATTEMPT.toNanos(), timeout.toNanos() / 4);
+        private URI next = preferred;
+        private int redirects;
+        private long pauseMillis = FIRST_PAUSE_MILLIS;
+        private boolean mayHaveHappened;
+        private final Duration longest;
+
+        Attempts(Duration longest) {
+            this.longest = longest;
+        }
+
+        private Duration remaining() {
+            return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+        }
+
+        private Duration allowed() {
+            return remaining().compareTo(longest) < 0 ? remaining() : longest;
+        }
+
+        private boolean redirected(Optional<URI> leader) {
+            redirects++;
+            if (leader.isEmpty()
+                    || redirects > REDIRECTS_IN_A_ROW
+                    || remaining().toNanos() < leastNanos) {
+                return false;
+            }
+            next = leader.get();
+            return true;
+        }
+
+        private void failed(String failure, boolean unknown, UnknownOutcome whenUnknown) {
+            mayHaveHappened |= unknown;
+            if (unknown && whenUnknown == UnknownOutcome.FAIL) {
+                throw new HttpCallException(
+                        Outcome.UNKNOWN, "the outcome is unknown, check before retrying: " + failure);
+            }
+            long left = deadline - System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+            if (left < leastNanos) {
+                throw new HttpCallException(
+                        mayHaveHappened ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                        (mayHaveHappened ? "the outcome is unknown" : "nothing was done")
+                                + ", no server completed the request within " + timeout.toMillis() + " ms: " + failure);
+            }
+            pause();
+            redirects = 0;
+            int at = cluster.indexOf(next); // -1 for a leader outside of the list, after which the first is next
+            next = cluster.get((at + 1) % cluster.size());
+        }
+
+        private void pause() {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+            if (Thread.currentThread().isInterrupted()) {
+                throw new HttpCallException(
+                        mayHaveHappened ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, "the request was interrupted");
+            }
+            pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+        }
+    }
+
+    /** The base URL in a redirect for this path. */
+    private static Optional<URI> serverOf(String location, String path) {
+        try {
+            return location.endsWith(path)
+                    ? Optional.of(ServerUrls.parse(location.substring(0, location.length() - path.length())))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isTls(URI server) {
+        return "https".equals(server.getScheme());
+    }
+}

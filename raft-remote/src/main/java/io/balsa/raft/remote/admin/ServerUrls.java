@@ -1,0 +1,52 @@
+package io.balsa.raft.remote.admin;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.text.Endpoint;
+import io.balsa.raft.text.Lists;
+import java.net.URI;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses the addresses that operators type. Every method throws IllegalArgumentException for an unusable one. */
+public final class ServerUrls {
+
+    private static final Pattern WITH_PATH = Pattern.compile("((?:\\w+://)?[^/]+)((?:/[\\w.~-]+)+)/?");
+
+    private ServerUrls() {}
+
+    /** Parses a server's client address, which may end in the path that its API is mounted at. */
+    public static URI parse(String text) {
+        Matcher mounted = WITH_PATH.matcher(text.strip());
+        return mounted.matches()
+                ? URI.create(connectable(Endpoint.parseUrl(mounted.group(1))) + mounted.group(2))
+                : connectable(Endpoint.parseUrl(text));
+    }
+
+    /** Parses a list of {@linkplain #parse client addresses}. */
+    public static List<URI> parseList(String text) {
+        return Lists.parse(text).stream().map(ServerUrls::parse).toList();
+    }
+
+    /** Parses an address of the HTTP transport, which needs an explicit port. */
+    public static URI parsePeer(String text) {
+        return connectable(Endpoint.parse(text));
+    }
+
+    /**
+     * Checks and normalizes a new member's address if the cluster's members have HTTP URLs. Any other form belongs to
+     * the transport and is kept as written.
+     */
+    public static String peerAddress(String text, Membership cluster) {
+        boolean http = cluster.members().values().stream()
+                .anyMatch(member -> member.address().matches("(?i)https?://.*"));
+        return http ? parsePeer(text).toString() : text;
+    }
+
+    private static URI connectable(Endpoint address) {
+        if (address.port() == 0) {
+            throw new IllegalArgumentException("'" + address + "' is not an address to connect to: its port is 0");
+        }
+        return address.toUri();
+    }
+}

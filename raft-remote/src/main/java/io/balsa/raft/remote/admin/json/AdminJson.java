@@ -1,0 +1,185 @@
+package io.balsa.raft.remote.admin.json;
+
+import io.balsa.raft.FeatureStatus;
+import io.balsa.raft.Levels;
+import io.balsa.raft.MemberStatus;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** JSON bodies of the admin API. */
+public final class AdminJson {
+
+    private AdminJson() {}
+
+    /** What {@code POST /admin/members} asks for. */
+    public record NewMember(long id, String address, boolean voter, OptionalLong replaces) {}
+
+    /** What {@code POST /admin/features} asks for. Without an application level, the active one stays. */
+    public record Activation(int library, OptionalInt application) {}
+
+    /**
+     * The members as this server knows them. The index is looked at first: whoever makes a change on the condition that
+     * it still stands, and saw a membership that is newer, is refused, and not the other way round.
+     */
+    public static Map<String, @Nullable Object> members(
+            RaftNode node, Function<NodeId, Optional<String>> clientAddresses) {
+        RaftStatus status = node.status();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("id", status.identity().node().value());
+        json.put("role", lower(status.role()));
+        json.put("term", status.term());
+        json.put("leaderId", status.leader().map(leader -> leader.id().value()).orElse(null));
+        json.put("index", status.membershipIndex());
+        json.put("joint", status.membership().isJoint());
+        json.put("members", memberList(node.members(), status.membership(), clientAddresses));
+        return json;
+    }
+
+    public static List<Map<String, @Nullable Object>> memberList(
+            List<MemberStatus> members, Membership membership, Function<NodeId, Optional<String>> clientAddresses) {
+        List<Map<String, @Nullable Object>> list = new ArrayList<>();
+        for (MemberStatus member : members) {
+            Map<String, @Nullable Object> one = new LinkedHashMap<>();
+            one.put("id", member.id().value());
+            one.put("address", member.address());
+            one.put("role", lower(member.role()));
+            one.put("voter", membership.isVoter(member.id()));
+            one.put("standing", lower(member.standing()));
+            one.put("priority", member.priority());
+            one.put(
+                    "lastContactMillis",
+                    member.lastContact().map(Duration::toMillis).orElse(null));
+            one.put("lag", member.lag().isPresent() ? member.lag().getAsLong() : null);
+            clientAddresses.apply(member.id()).ifPresent(address -> one.put("clientAddress", address));
+            list.add(one);
+        }
+        return list;
+    }
+
+    /** What came of a change. */
+    public static Map<String, @Nullable Object> changed(Membership membership, RaftStatus status) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("index", status.membership().equals(membership) ? status.membershipIndex() : null);
+        List<Map<String, Object>> members = new ArrayList<>();
+        for (Member member : membership.members().values()) {
+            Map<String, Object> one = new LinkedHashMap<>();
+            one.put("id", member.id().value());
+            one.put("address", member.address());
+            one.put("voter", membership.isVoter(member.id()));
+            one.put("priority", member.priority());
+            members.add(one);
+        }
+        json.put("members", members);
+        return json;
+    }
+
+    public static Map<String, @Nullable Object> snapshot(SnapshotInfo info) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("index", info.index());
+        json.put("term", info.last().term());
+        json.put("bytes", info.sizeBytes());
+        json.put("membershipIndex", info.membershipIndex());
+        return json;
+    }
+
+    public static Map<String, @Nullable Object> features(FeatureStatus status) {
+        List<Map<String, Object>> members = new ArrayList<>();
+        status.supported().forEach((id, supported) -> {
+            Map<String, Object> one = new LinkedHashMap<>();
+            one.put("id", id.value());
+            one.put("maxLibrary", supported.maxLibrary());
+            one.put("minApplication", supported.minApplication());
+            one.put("maxApplication", supported.maxApplication());
+            members.add(one);
+        });
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("active", levels(status.active()));
+        json.put("historyId", status.historyId().orElse(null));
+        json.put("supported", members);
+        json.put("silent", status.silent().stream().map(NodeId::value).toList());
+        return json;
+    }
+
+    public static Map<String, Object> levels(Levels levels) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("library", levels.library());
+        json.put("application", levels.application());
+        return json;
+    }
+
+    private static String lower(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    // --- what operators send; each throws IllegalArgumentException if it is something else ---
+
+    public static NewMember readNewMember(byte[] json) {
+        JsonNode body = StrictJson.object(json, Set.of("id", "address", "voter", "replace"));
+        JsonNode voter = body.get("voter");
+        if (voter != null && !voter.isBoolean()) {
+            throw new IllegalArgumentException("'voter' must be true or false");
+        }
+        long id = StrictJson.number(body, "id")
+                .orElseThrow(() -> new IllegalArgumentException("the body needs 'id', a number"));
+        return new NewMember(
+                id,
+                StrictJson.text(body, "address"),
+                voter == null || voter.booleanValue(),
+                StrictJson.number(body, "replace"));
+    }
+
+    public static String readAddress(byte[] json) {
+        return StrictJson.text(StrictJson.object(json, Set.of("address")), "address");
+    }
+
+    public static int readPriority(byte[] json) {
+        long priority = StrictJson.number(StrictJson.object(json, Set.of("priority")), "priority")
+                .orElseThrow(() -> new IllegalArgumentException("the body needs 'priority', a number"));
+        if (priority < 0 || priority > Member.MAX_PRIORITY) {
+            throw new IllegalArgumentException("priority must be 0 to " + Member.MAX_PRIORITY);
+        }
+        return (int) priority;
+    }
+
+    /** The member that is to lead; an empty body means whoever is fittest. */
+    public static OptionalLong readTarget(byte[] json) {
+        return StrictJson.number(StrictJson.optionalObject(json, Set.of("target")), "target");
+    }
+
+    /** The library level defaults to the latest that this server knows. */
+    public static Activation readActivation(byte[] json) {
+        JsonNode body = StrictJson.optionalObject(json, Set.of("library", "application"));
+        long level = StrictJson.number(body, "library").orElse(Levels.LATEST_LIBRARY);
+        if (level < 1 || level > Levels.LATEST_LIBRARY) {
+            throw new IllegalArgumentException("this server knows library levels 1 to " + Levels.LATEST_LIBRARY);
+        }
+        OptionalLong application = StrictJson.number(body, "application");
+        if (application.orElse(1) < 1 || application.orElse(1) > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("'application' must be 1 to " + Integer.MAX_VALUE);
+        }
+        return new Activation(
+                (int) level, application.stream().mapToInt(Math::toIntExact).findFirst());
+    }
+
+    /** For requests that need no body. */
+    public static void readNothing(byte[] json) {
+        StrictJson.optionalObject(json, Set.of());
+    }
+}

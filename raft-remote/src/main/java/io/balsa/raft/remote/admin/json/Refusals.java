@@ -1,0 +1,57 @@
+package io.balsa.raft.remote.admin.json;
+
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.remote.http.Response;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Messages and remedies for refused admin requests. */
+public final class Refusals {
+
+    private Refusals() {}
+
+    /** 409 with the reason, for programs, and a sentence, for people. */
+    public static Response reply(ChangeRefusedException refused) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("reason", refused.reason().name());
+        Throwable cause = refused.getCause();
+        String more = cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage();
+        json.put("error", sentence(refused.reason()) + more);
+        return Reply.json(409, json);
+    }
+
+    public static String sentence(ChangeRefusal reason) {
+        return switch (reason) {
+            case NOT_LEADER -> "this server is not the leader";
+            case NOT_READY -> "the leader is new and not ready yet; try again in a moment";
+            case CHANGE_IN_PROGRESS -> "another membership change is in progress; try again when it is done";
+            case TRANSFER_IN_PROGRESS -> "the leadership is being transferred; try again in a moment";
+            case MEMBERSHIP_HAS_CHANGED -> "the membership has changed; read it again before retrying";
+            case ALREADY_A_MEMBER -> "a member with this id already exists";
+            case NOT_A_MEMBER -> "there is no member with this id";
+            case ALREADY_A_VOTER -> "the server is already a voter";
+            case NOT_A_VOTER -> "the server is not a voter";
+            case ADDRESS_IN_USE -> "another member has this address";
+            case LAST_VOTER -> "no voter would remain";
+            case QUORUM_LOST ->
+                "too few voters with intact data would remain; first let the recovering voters catch up,"
+                        + " or remove them";
+            case TOO_MANY_MEMBERS -> "there would be too many members";
+            case NOTHING_TO_CHANGE -> "the membership would not change";
+            case LAGS -> "the server lags too far behind; wait until it has caught up";
+            case CATCH_UP_TIMED_OUT ->
+                "the server did not catch up in time and remains a learner: check that it is running, then"
+                        + " promote it";
+            case ALREADY_LEADS -> "the server is already the leader";
+            case NO_SUCCESSOR -> "there is no other voter to transfer leadership to";
+            case TRANSFER_TIMED_OUT -> "the leadership transfer timed out; the leader is unchanged";
+            case SNAPSHOT_IN_PROGRESS -> "a snapshot is being taken or installed; try again when it is done";
+            case NO_SNAPSHOTS -> "this server does not support snapshots";
+            case NOTHING_TO_SNAPSHOT -> "there is nothing to take a snapshot of, or no snapshot to export yet";
+            case SNAPSHOT_FAILED -> "the snapshot could not be read or written";
+            case LEVEL_NOT_SUPPORTED -> "a member does not support these feature levels";
+            case LEVEL_BELOW_ACTIVE -> "feature levels cannot be lowered";
+        };
+    }
+}

@@ -1,0 +1,96 @@
+package io.balsa.raft.remote.admin.json;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.metrics.Latencies;
+import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The body of {@code GET /stats}. */
+public final class StatusJson {
+
+    private StatusJson() {}
+
+    /**
+     * What {@code GET /stats} tells: one look at the node, so that no two of its values are of different moments, but
+     * for its newest snapshot, how the members are, and how fast it is.
+     */
+    public static Map<String, @Nullable Object> stats(
+            RaftNode node, Function<NodeId, Optional<String>> clientAddresses) {
+        RaftStatus status = node.status();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("id", status.identity().node().value());
+        json.put("role", status.role().name().toLowerCase(Locale.ROOT));
+        json.put("term", status.term());
+        json.put("leaderId", status.leader().map(leader -> leader.id().value()).orElse(null));
+        json.put("leaderAddress", status.leader().map(Member::address).orElse(null));
+        json.put("commitIndex", status.commitIndex());
+        json.put("appliedIndex", status.appliedIndex());
+        json.put("lastIndex", status.lastIndex());
+        json.put(
+                "snapshotIndex",
+                node.snapshots().latest().map(SnapshotInfo::index).orElse(0L));
+        json.put("configuration", configuration(status));
+        json.put("members", AdminJson.memberList(node.members(), status.membership(), clientAddresses));
+        json.put("performance", performance(node.metrics()));
+        return json;
+    }
+
+    private static Map<String, @Nullable Object> performance(RaftMetrics metrics) {
+        RaftMetrics.Commands commands = metrics.commands();
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("committedPerSecond", commands.committedPerSecond());
+        json.put("commitRatio", commands.commitRatio());
+        json.put("entriesPerWrite", metrics.log().meanBatch());
+        json.put("commitMillis", percentiles(commands.commitLatency()));
+        json.put("applyMillis", percentiles(commands.applyLatency()));
+        return json;
+    }
+
+    /** Null if there was nothing to be timed: zero would be a very good time. */
+    private static @Nullable Map<String, Double> percentiles(Latencies times) {
+        if (times.count() == 0) {
+            return null;
+        }
+        Map<String, Double> json = new LinkedHashMap<>();
+        json.put("p50", millis(times.p50()));
+        json.put("p95", millis(times.p95()));
+        json.put("p99", millis(times.p99()));
+        return json;
+    }
+
+    private static double millis(Duration time) {
+        return time.toNanos() / 1e6;
+    }
+
+    private static Map<String, Object> configuration(RaftStatus status) {
+        Membership membership = status.membership();
+        List<Map<String, Object>> members = new ArrayList<>();
+        for (Member member : membership.members().values()) {
+            Map<String, Object> one = new LinkedHashMap<>();
+            one.put("id", member.id().value());
+            one.put("address", member.address());
+            one.put("voter", membership.voters().contains(member.id()));
+            if (membership.isJoint()) {
+                one.put("outgoingVoter", membership.outgoingVoters().contains(member.id()));
+            }
+            members.add(one);
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("index", status.membershipIndex());
+        json.put("members", members);
+        return json;
+    }
+}

@@ -1,0 +1,3 @@
+/** JSON bodies of the admin API, shared by its server, its client and the command line. Not public API. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.remote.admin.json;

@@ -1,0 +1,74 @@
+package io.balsa.raft.remote.live;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.remote.admin.AddressBook;
+import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Request;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.http.Route;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+
+/** The routes of the read-only live page. A node is watched only while a browser shows it. Thread-safe. */
+public final class LiveApi implements AutoCloseable {
+
+    private final IntFunction<RaftNode> nodes;
+    private final AddressBook addresses;
+    private final Set<ServerPage> open = ConcurrentHashMap.newKeySet();
+    private boolean closed;
+
+    /**
+     * Creates the API.
+     *
+     * @param nodes finds a group's node, or throws {@link HttpProblem}
+     */
+    public LiveApi(IntFunction<RaftNode> nodes, AddressBook addresses) {
+        this.nodes = nodes;
+        this.addresses = addresses;
+    }
+
+    /** The routes to mount. Scripts and styles hold no data and are requested without a group, so they are public. */
+    public List<Route> routes() {
+        return List.of(
+                Route.of("GET", "/ui", Set.of(), LiveApi::addSlash),
+                Route.of("GET", ServerPage.PATH, AdminApi.INSPECT, request -> LivePage.file("")),
+                Route.of("GET", ServerPage.PATH + "stream", AdminApi.INSPECT, request -> stream(request.group())),
+                Route.of(
+                        "GET",
+                        ServerPage.PATH + "*",
+                        Set.of(),
+                        request -> LivePage.file(request.path().substring(ServerPage.PATH.length()))));
+    }
+
+    private static Response addSlash(Request request) {
+        return Response.error(307, "the page is at ui/").with("Location", "ui/?group=" + request.group());
+    }
+
+    private synchronized Response stream(int group) {
+        if (closed) {
+            return Response.error(503, "this server is stopping");
+        }
+        if (open.size() >= LiveStream.MOST_BROWSERS) {
+            return LiveStream.tooManyBrowsers();
+        }
+        ServerPage page = ServerPage.start(nodes.apply(group), group, addresses);
+        open.add(page);
+        return page.stream().open(() -> end(page));
+    }
+
+    private void end(ServerPage page) {
+        if (open.remove(page)) {
+            page.close();
+        }
+    }
+
+    /** Ends all streams. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        open.forEach(this::end);
+    }
+}

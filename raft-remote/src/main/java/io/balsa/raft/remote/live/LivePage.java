@@ -1,0 +1,144 @@
+package io.balsa.raft.remote.live;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.remote.admin.OwnOrigin;
+import io.balsa.raft.remote.admin.json.Reply;
+import io.balsa.raft.remote.http.Exchange;
+import io.balsa.raft.remote.http.JdkExchange;
+import io.balsa.raft.remote.http.Response;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Serves the page, its event stream and optional controls in the JDK's HTTP server. Mount it at a path ending in a slash.
+ * It checks no credentials.
+ */
+public final class LivePage implements HttpHandler {
+
+    private static final int MOST_ORDER_BYTES = 64 << 10;
+
+    /** Nothing is fetched from elsewhere, nothing runs that did not come from here, and no other page can frame this one. */
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+                    + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final Map<String, String> FILES = Map.of(
+            "index.html", "text/html; charset=utf-8",
+            "style.css", "text/css; charset=utf-8",
+            "icon.svg", "image/svg+xml",
+            "page.js", "text/javascript; charset=utf-8",
+            "cluster.js", "text/javascript; charset=utf-8",
+            "diagram.js", "text/javascript; charset=utf-8",
+            "logs.js", "text/javascript; charset=utf-8",
+            "charts.js", "text/javascript; charset=utf-8",
+            "events.js", "text/javascript; charset=utf-8");
+
+    private final JsonMapper mapper = new JsonMapper();
+    private final LiveStream stream;
+    private final Optional<Controls> controls;
+
+    private LivePage(LiveStream stream, Optional<Controls> controls) {
+        this.stream = stream;
+        this.controls = controls;
+    }
+
+    /** A page without controls. */
+    public static LivePage readOnly(LiveStream stream) {
+        return new LivePage(stream, Optional.empty());
+    }
+
+    /** A page with controls. */
+    public static LivePage with(Controls controls, LiveStream stream) {
+        return new LivePage(stream, Optional.of(controls));
+    }
+
+    @Override
+    public void handle(HttpExchange http) throws IOException {
+        Exchange exchange = new JdkExchange(http);
+        String name = exchange.path().substring(1);
+        if (exchange.method().equals("GET") && name.equals("stream")) {
+            streamOnOwnThread(http);
+            return;
+        }
+        try (http) {
+            Response response = switch (exchange.method()) {
+                case "GET" -> file(name);
+                case "POST" -> takeOrder(exchange, name);
+                default -> Response.error(405, "allowed methods: GET, POST");
+            };
+            response.with("X-Content-Type-Options", "nosniff").sendTo(exchange);
+        }
+    }
+
+    /** The server may have only one thread, or limit a request's time. */
+    private void streamOnOwnThread(HttpExchange http) throws IOException {
+        Response response = stream.open(() -> {});
+        if (response.status() != 200) {
+            response.sendTo(new JdkExchange(http));
+            return;
+        }
+        Thread thread = new Thread(
+                () -> {
+                    try (http) {
+                        response.sendTo(new JdkExchange(http));
+                    } catch (IOException e) {
+                        // the browser has gone
+                    }
+                },
+                "raft-live-browser");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    static Response file(String requested) throws IOException {
+        String name = requested.isEmpty() ? "index.html" : requested;
+        String type = FILES.get(name);
+        if (type == null) {
+            return Response.error(404, "there is no such page");
+        }
+        try (InputStream file = Objects.requireNonNull(LivePage.class.getResourceAsStream(name), name)) {
+            return Response.of(200, type, file.readAllBytes())
+                    .with("Content-Security-Policy", POLICY)
+                    .with("Referrer-Policy", "no-referrer")
+                    .with("Cache-Control", "no-cache");
+        }
+    }
+
+    private Response takeOrder(Exchange exchange, String name) throws IOException {
+        if (controls.isEmpty()) {
+            return Response.error(405, "this page is read-only");
+        }
+        if (!name.equals("order")) {
+            return Response.error(404, "POST actions to 'order'");
+        }
+        if (!OwnOrigin.isOrigin(exchange)) {
+            return Response.error(403, "cross-origin actions are not allowed");
+        }
+        try {
+            return Reply.json(200, controls.get().carryOut(readOrder(exchange)));
+        } catch (Controls.RefusedException e) {
+            return Response.error(409, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private JsonNode readOrder(Exchange exchange) throws IOException, Controls.RefusedException {
+        byte[] body = exchange.body().readNBytes(MOST_ORDER_BYTES);
+        try {
+            JsonNode order = mapper.readTree(body);
+            if (order.isObject()) {
+                return order;
+            }
+        } catch (JacksonException e) {
+            // answered like other things that are no order
+        }
+        throw new Controls.RefusedException(
+                "an action must be a JSON object of at most " + MOST_ORDER_BYTES + " bytes");
+    }
+}

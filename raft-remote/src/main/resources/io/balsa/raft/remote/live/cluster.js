@@ -1,0 +1,105 @@
+// What the stream has told so far. Nothing here draws.
+
+const SILENT_AFTER = 1500; // milliseconds without a word from a server that tells of itself ten times in a second
+
+export class Cluster {
+  page = {};
+  demo = null;
+  nodes = new Map();
+  labels = new Map(); // of entries that somebody wrote at a page, by index
+  heard = new Map(); // when a server last had something from another, as "to<from"
+
+  /** Begins anew: a stream first tells everything that it knows. */
+  clear() {
+    this.nodes.clear();
+    this.labels.clear();
+    this.heard.clear();
+    this.demo = null;
+  }
+
+  takeNode(node) {
+    const before = node.source === "raft" ? {} : this.nodes.get(node.id) ?? {};
+    const now = performance.now();
+    this.nodes.set(node.id, { ...before, ...node, at: now });
+    for (const message of node.received ?? []) this.heard.set(`${node.id}<${message.peer}`, now);
+  }
+
+  takeWritten({ index, key, value }) {
+    this.labels.set(index, { key, value });
+    if (this.labels.size > 200) this.labels.delete(this.labels.keys().next().value);
+  }
+
+  get ids() {
+    const ids = new Set([...this.nodes.keys(), ...Object.keys(this.demo?.servers ?? {}).map(Number)]);
+    return [...ids].sort((a, b) => a - b);
+  }
+
+  /** running, starting, paused, killed, silent if nobody knows why, or unknown: a follower hears of the leader only. */
+  condition(id) {
+    const told = this.demo?.servers[id]?.condition;
+    if (told && told !== "running") return told;
+    const node = this.nodes.get(id);
+    if (!node || node.source === "silent" || performance.now() - node.at > SILENT_AFTER) return "silent";
+    if (node.source === "raft" && node.id !== this.leader) {
+      return node.contactMillis === undefined ? "unknown" : node.contactMillis > SILENT_AFTER ? "silent" : "running";
+    }
+    return "running";
+  }
+
+  isCutOff(id) {
+    return this.demo?.servers[id]?.cutOff ?? false;
+  }
+
+  /** Whether others can hear it and it can hear them, as far as is known. */
+  takesPart(id) {
+    return this.condition(id) === "running" && !this.isCutOff(id);
+  }
+
+  role(id) {
+    return this.nodes.get(id)?.role ?? "";
+  }
+
+  /** Who leads a majority: not one who is cut off and does not know yet. */
+  get leader() {
+    if (this.page.mode === "server") return this.nodes.get(this.page.self)?.leader ?? 0;
+    const leading = this.ids.filter((id) => this.takesPart(id) && this.role(id) === "leader");
+    return leading.sort((a, b) => (this.nodes.get(b).term ?? 0) - (this.nodes.get(a).term ?? 0))[0] ?? 0;
+  }
+
+  get commit() {
+    return Math.max(0, ...[...this.nodes.values()].map((node) => node.commit ?? 0));
+  }
+
+  get last() {
+    return Math.max(0, ...[...this.nodes.values()].map((node) => node.last ?? 0));
+  }
+
+  /** The term of an entry, or 0. What is committed is the same in all logs, so others may know it, too. */
+  termOf(id, index) {
+    const node = this.nodes.get(id);
+    const own = termIn(node, index);
+    if (own || index > (node?.commit ?? 0)) return own;
+    for (const other of this.nodes.values()) {
+      const term = index <= other.commit ? termIn(other, index) : 0;
+      if (term) return term;
+    }
+    return 0;
+  }
+}
+
+function termIn(node, index) {
+  let term = 0;
+  for (const [first, of] of node?.terms ?? []) if (first <= index) term = of;
+  return index <= (node?.last ?? 0) ? term : 0;
+}
+
+const HUES = [255, 62, 155, 315, 28, 205, 110, 285];
+
+/** Colours an element, by the variable that the style sheet makes colours of. */
+export function paintTerm(element, term) {
+  element.classList.toggle("no-term", !term);
+  const hue = String(HUES[(term ?? 0) % HUES.length]);
+  if (element.dataset.hue === hue) return;
+  element.dataset.hue = hue;
+  element.style.setProperty("--hue", hue);
+}

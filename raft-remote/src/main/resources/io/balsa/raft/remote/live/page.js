@@ -1,0 +1,144 @@
+import { Charts } from "./charts.js";
+import { Cluster } from "./cluster.js";
+import { Diagram } from "./diagram.js";
+import { Events } from "./events.js";
+import { Logs } from "./logs.js";
+
+const find = (id) => document.getElementById(id);
+const cluster = new Cluster();
+const diagram = new Diagram(find("diagram"), cluster);
+const logs = new Logs(find("servers"), cluster, order);
+const charts = new Charts(find("charts"), cluster);
+const events = new Events(find("events"));
+
+const takes = {
+  page(message) { // the first thing that a stream tells
+    cluster.clear();
+    charts.clear();
+    events.clear();
+    cluster.page = message;
+    const isDemo = message.mode === "demo";
+    setText("whose", isDemo ? "demonstration" : `cluster ${message.cluster}, as server ${message.self} sees it`);
+    document.title = isDemo ? "Balsa demonstration" : `Balsa: server ${message.self}`;
+    document.body.dataset.mode = message.mode;
+    document.body.dataset.electionTimeoutMillis = message.electionTimeoutMillis ?? "";
+    find("write").hidden = !isDemo;
+  },
+  demo(message) {
+    cluster.demo = message;
+    find("load").setAttribute("aria-pressed", message.load);
+  },
+  node(message) {
+    cluster.takeNode(message);
+    charts.measure(message);
+    diagram.send(message);
+    drawSoon();
+  },
+  event(message) {
+    if (message.name === "written") cluster.takeWritten(message.fields);
+    events.take(message);
+  },
+  dropped({ count }) {
+    setText("connection", `live; ${count} events dropped`);
+  },
+};
+
+const stream = new EventSource(`stream${location.search}`);
+stream.addEventListener("open", () => setConnection("live", true));
+stream.addEventListener("error", () => setConnection("reconnecting", false));
+stream.addEventListener("message", ({ data }) => {
+  const message = JSON.parse(data);
+  takes[message.type]?.(message);
+});
+
+function setConnection(words, isLive) {
+  setText("connection", words);
+  find("connection").classList.toggle("live", isLive);
+}
+
+let isDue = false;
+
+/** All servers look at themselves at the same moment. What they saw then is drawn together, or followers would seem to be ahead. */
+function drawSoon() {
+  if (isDue) return;
+  isDue = true;
+  setTimeout(draw, 40);
+}
+
+function draw() {
+  isDue = false;
+  drawVerdict();
+  diagram.draw();
+  logs.draw();
+  charts.draw();
+}
+
+setInterval(drawSoon, 250); // that somebody is silent is to be seen, too
+
+function drawVerdict() {
+  const [verdict, reason] = judge();
+  setText("verdict", verdict);
+  setText("reason", reason);
+}
+
+/** How the cluster is, in two sentences. */
+function judge() {
+  const ids = cluster.ids;
+  if (ids.length === 0) return ["Waiting for the servers", ""];
+  const present = ids.filter((id) => cluster.takesPart(id));
+  const absent = ids.filter((id) => !cluster.takesPart(id))
+    .map((id) => `Server ${id} is ${cluster.isCutOff(id) && cluster.condition(id) === "running" ? "partitioned" : cluster.condition(id)}.`);
+  if (cluster.page.mode === "server") return judgeAsServer(cluster.page.self, absent);
+  const majority = Math.floor(ids.length / 2) + 1;
+  const leader = cluster.leader;
+  if (present.length < majority) {
+    return ["No quorum", `${absent.join(" ")} Nothing can be written until ${majority} of ${ids.length} servers are connected.`];
+  }
+  if (leader) {
+    const rest = absent.length ? `${absent.join(" ")} ${present.length} of ${ids.length} form a quorum.` : `All ${ids.length} servers are active.`;
+    return [`Server ${leader} leads term ${cluster.nodes.get(leader).term}`, rest];
+  }
+  const candidate = present.find((id) => cluster.role(id) === "candidate");
+  return ["No leader", `${absent.join(" ")} ${candidate ? `Server ${candidate} is a candidate.`
+    : "An election starts after the election timeout."}`];
+}
+
+/** A server knows who leads, and little of the others. */
+function judgeAsServer(self, absent) {
+  const { leader, term } = cluster.nodes.get(self) ?? {};
+  return [leader ? `Server ${leader} leads term ${term}` : `Server ${self} knows no leader`,
+    absent.join(" ") || "All servers are active."];
+}
+
+async function order(wish) {
+  const response = await fetch("order", {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify(wish),
+  }).catch(() => null);
+  const answer = response ? await response.json() : { error: "the demonstration does not answer" };
+  if (answer.error) say(answer.error, true);
+  return answer;
+}
+
+find("write").addEventListener("submit", async (submitted) => {
+  submitted.preventDefault();
+  say("writing", false);
+  const answer = await order({ do: "write", key: find("key").value, value: find("value").value });
+  if (!answer.error) {
+    say(`Committed as entry ${answer.index} in ${answer.duration < 10 ? answer.duration.toFixed(1) : Math.round(answer.duration)} ms.`, false);
+  }
+});
+
+find("load").addEventListener("click", () =>
+  order({ do: "load", on: find("load").getAttribute("aria-pressed") !== "true" }));
+
+function say(words, isProblem) {
+  setText("answer", words);
+  find("answer").classList.toggle("problem", isProblem);
+}
+
+function setText(id, text) {
+  const element = find(id);
+  if (element.textContent !== text) element.textContent = text;
+}
