@@ -1,3 +1,3 @@
-/** A bridge from a node's metrics to Micrometer, to be copied: the library depends on no registry. */
+/** Summarizes a node's metrics without a registry. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.examples.metrics;

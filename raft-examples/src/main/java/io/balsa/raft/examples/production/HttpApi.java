@@ -10,7 +10,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.examples.HttpListener;
-import io.balsa.raft.examples.metrics.MicrometerBridge;
+import io.balsa.raft.micrometer.RaftMeterBinder;
 import io.balsa.raft.text.Endpoint;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -35,7 +35,7 @@ final class HttpApi implements AutoCloseable {
 
     private final RaftNode node;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final MicrometerBridge bridge;
+    private final RaftMeterBinder meters;
     private final JsonMapper json = new JsonMapper();
     private final ExecutorService threads = Executors.newFixedThreadPool(16);
     private final HttpListener listener;
@@ -43,7 +43,8 @@ final class HttpApi implements AutoCloseable {
     private HttpApi(RaftNode node, HttpListener listener) {
         this.node = node;
         this.listener = listener;
-        this.bridge = new MicrometerBridge(node, registry);
+        this.meters = new RaftMeterBinder(node);
+        meters.bindTo(registry);
     }
 
     /** Takes this address, {@code HOST:PORT}; answers nobody yet. */
@@ -85,7 +86,7 @@ final class HttpApi implements AutoCloseable {
     }
 
     private Answer metrics() {
-        bridge.refresh();
+        meters.refresh();
         return new Answer(200, registry.scrape());
     }
 

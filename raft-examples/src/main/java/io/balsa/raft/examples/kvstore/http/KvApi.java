@@ -11,7 +11,7 @@ import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvState;
 import io.balsa.raft.examples.kvstore.state.LogClock;
-import io.balsa.raft.examples.metrics.MicrometerBridge;
+import io.balsa.raft.micrometer.RaftMeterBinder;
 import io.balsa.raft.remote.admin.AddressBook;
 import io.balsa.raft.remote.admin.AdminApi;
 import io.balsa.raft.remote.admin.HealthApi;
@@ -58,7 +58,7 @@ public final class KvApi {
     private final HealthApi health;
     private final LogClock clock;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final MicrometerBridge bridge;
+    private final RaftMeterBinder meters;
 
     /** An API to this node; no request waits for longer than {@code deadline}. */
     public KvApi(
@@ -75,7 +75,8 @@ public final class KvApi {
         Path downloads = Path.of(data.toAbsolutePath().normalize() + ".downloads");
         this.admin = new AdminApi(group -> node, addresses, Optional.of(downloads));
         this.health = new HealthApi(group -> node, addresses, links);
-        this.bridge = new MicrometerBridge(node, registry);
+        this.meters = new RaftMeterBinder(node);
+        meters.bindTo(registry);
         this.clock = new LogClock(state::now);
     }
 
@@ -126,7 +127,7 @@ public final class KvApi {
     }
 
     private Response metrics() {
-        bridge.refresh();
+        meters.refresh();
         return Response.of(
                 200,
                 "text/plain; version=0.0.4; charset=utf-8",
