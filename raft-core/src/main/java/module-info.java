@@ -24,7 +24,6 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime.agent to
             io.balsa.raft.testkit;
     exports io.balsa.raft.session to
-            io.balsa.raft.remote,
             io.balsa.raft.testkit;
     exports io.balsa.raft.divergence to
             io.balsa.raft.testkit;

@@ -84,7 +84,7 @@ final class ValidationTest {
         assertThatThrownBy(() -> command.getNow(null)).hasCauseInstanceOf(UnresolvedCommandException.class);
         cluster.validators.clear();
         var resolved = session.resolve(1);
-        cluster.settle();
+        cluster.advance(Duration.ofMillis(200));
         assertThat(resolved).isCompleted();
         assertThat(cluster.applied(leader)).containsExactly("bad");
     }
@@ -122,7 +122,7 @@ final class ValidationTest {
 
     private RaftSession session(long id) {
         var opened = RaftSession.open(cluster.node(id).sessions(), 1000, SessionRetry.times(5));
-        cluster.settle();
+        cluster.advance(Duration.ofMillis(200));
         return opened.getNow(null);
     }
 }

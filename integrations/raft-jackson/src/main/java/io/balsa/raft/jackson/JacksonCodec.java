@@ -96,7 +96,7 @@ public final class JacksonCodec<T> implements Codec<T> {
         return of(VALUES, type);
     }
 
-    /** A codec that uses this mapper as it is; see {@link #mapperBuilder}. */
+    /** A codec that uses this JSON mapper as it is; see {@link #mapperBuilder}. */
     public static <T> Codec<T> of(ObjectMapper mapper, Class<T> type) {
         return new JacksonCodec<>(mapper, type);
     }
@@ -141,7 +141,8 @@ public final class JacksonCodec<T> implements Codec<T> {
     @Override
     public T decode(byte[] bytes) {
         try {
-            return reader.readValue(bytes);
+            // Jackson's byte parser rejects a map key with an unpaired surrogate, which it writes itself.
+            return reader.readValue(Codec.utf8().decode(bytes));
         } catch (JacksonException e) {
             throw new IllegalArgumentException("cannot decode " + typeName + ": " + e.getOriginalMessage(), e);
         }
