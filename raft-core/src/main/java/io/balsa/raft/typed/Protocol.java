@@ -3,6 +3,7 @@ package io.balsa.raft.typed;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
 import java.util.Objects;
+import java.util.function.BiFunction;
 
 /**
  * The codecs that a service's state machine and its clients share.
@@ -24,6 +25,31 @@ public record Protocol<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q>
         Objects.requireNonNull(results, "results");
         Objects.requireNonNull(queries, "queries");
         Objects.requireNonNull(queryResults, "queryResults");
+    }
+
+    /**
+     * A state machine over one mutable object, which need not depend on this library. See {@link TypedStateMachine} for the rules.
+     *
+     * @param initial copied through the codec, which also writes the snapshots
+     * @param executor applies a command to the object
+     * @param reader evaluates a query against it
+     */
+    public <S> TypedStateMachine<C, R, Q, A> stateMachine(S initial, Codec<S> codec, BiFunction<S, C, R> executor, BiFunction<S, Q, A> reader) {
+        Objects.requireNonNull(executor, "executor");
+        Objects.requireNonNull(reader, "reader");
+        return new TypedStateMachine<>(this) {
+            private final State<S> value = state(initial, codec);
+
+            @Override
+            protected R execute(C command) {
+                return executor.apply(value.get(), command);
+            }
+
+            @Override
+            protected A read(Q query) {
+                return reader.apply(value.get(), query);
+            }
+        };
     }
 
     /** A client of a node in this process. Like {@link RaftNode#propose}, it never retries. */

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -128,6 +129,20 @@ final class TypedServiceTest {
 
         assertThatIOException().isThrownBy(() -> target.restore(InputStream.nullInputStream()));
         assertThat(target.total.get()).isEqualTo(5);
+    }
+
+    @Test
+    void aPlainObjectIsCopiedAndReplacedByARestore() throws Exception {
+        AtomicLong initial = new AtomicLong();
+        Codec<Long> numbers = Codec.int64();
+        Codec<AtomicLong> codec = Codec.of(total -> numbers.encode(total.get()), bytes -> new AtomicLong(numbers.decode(bytes)));
+        var machine = PROTOCOL.stateMachine(initial, codec, AtomicLong::addAndGet, (total, query) -> total.get());
+
+        assertThat(machine.execute(2L)).isEqualTo(2);
+        machine.restore(new ByteArrayInputStream(numbers.encode(7L)));
+
+        assertThat(machine.read("")).isEqualTo(7);
+        assertThat(initial).hasValue(0);
     }
 
     @Test
