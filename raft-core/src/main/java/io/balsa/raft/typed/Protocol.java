@@ -34,7 +34,8 @@ public record Protocol<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q>
      * @param executor applies a command to the object
      * @param reader evaluates a query against it
      */
-    public <S> TypedStateMachine<C, R, Q, A> stateMachine(S initial, Codec<S> codec, BiFunction<S, C, R> executor, BiFunction<S, Q, A> reader) {
+    public <S> TypedStateMachine<C, R, Q, A> stateMachine(
+            S initial, Codec<S> codec, BiFunction<S, C, R> executor, BiFunction<S, Q, A> reader) {
         Objects.requireNonNull(executor, "executor");
         Objects.requireNonNull(reader, "reader");
         return new TypedStateMachine<>(this) {

@@ -135,7 +135,8 @@ final class TypedServiceTest {
     void aPlainObjectIsCopiedAndReplacedByARestore() throws Exception {
         AtomicLong initial = new AtomicLong();
         Codec<Long> numbers = Codec.int64();
-        Codec<AtomicLong> codec = Codec.of(total -> numbers.encode(total.get()), bytes -> new AtomicLong(numbers.decode(bytes)));
+        Codec<AtomicLong> codec =
+                Codec.of(total -> numbers.encode(total.get()), bytes -> new AtomicLong(numbers.decode(bytes)));
         var machine = PROTOCOL.stateMachine(initial, codec, AtomicLong::addAndGet, (total, query) -> total.get());
 
         assertThat(machine.execute(2L)).isEqualTo(2);

@@ -6,6 +6,7 @@ import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Type;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
@@ -59,6 +60,9 @@ public final class JacksonCodec<T> implements Codec<T> {
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .annotationIntrospector(AnnotationIntrospector.pair(new SealedTypes(), new SortedSets()))
             .build();
+
+    private static final Pattern ESCAPED_BACKSLASH_OR_SURROGATE =
+            Pattern.compile("\\\\(?:\\\\|u(D[89A-F][0-9A-F]{2}))");
 
     private final String typeName;
     private final ObjectReader reader;
@@ -141,10 +145,20 @@ public final class JacksonCodec<T> implements Codec<T> {
     @Override
     public T decode(byte[] bytes) {
         try {
-            // Jackson's byte parser rejects a map key with an unpaired surrogate, which it writes itself.
-            return reader.readValue(Codec.utf8().decode(bytes));
+            return reader.readValue(unescapeSurrogates(Codec.utf8().decode(bytes)));
         } catch (JacksonException e) {
             throw new IllegalArgumentException("cannot decode " + typeName + ": " + e.getOriginalMessage(), e);
         }
+    }
+
+    /** Jackson writes an unpaired surrogate in a map key as an escape, but reads it only unescaped. */
+    private static String unescapeSurrogates(String json) {
+        if (json.indexOf('\\') < 0) {
+            return json;
+        }
+        return ESCAPED_BACKSLASH_OR_SURROGATE
+                .matcher(json)
+                .replaceAll(match ->
+                        match.group(1) == null ? "$0" : Character.toString(Integer.parseInt(match.group(1), 16)));
     }
 }

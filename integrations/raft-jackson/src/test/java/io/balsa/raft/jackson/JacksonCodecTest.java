@@ -123,6 +123,7 @@ final class JacksonCodecTest {
         Books books = new Books();
         books.balances.put("z".repeat(60_000), new BigDecimal("1.50"));
         books.balances.put("a" + Character.MIN_HIGH_SURROGATE, BigDecimal.TEN.pow(2000));
+        books.balances.put("\\uD800 \\" + Character.MIN_LOW_SURROGATE + Character.toString(0x1F600), BigDecimal.ONE);
         books.times.add(ZonedDateTime.parse("2020-01-01T10:00+01:00[Europe/Paris]"));
 
         Books restored = codec.decode(codec.encode(List.of(books))).get(0);
