@@ -7,11 +7,13 @@ import io.balsa.raft.RecordSink;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.rocksdb.RocksDBException;
 
 /**
  * Times each transaction of an adapter, from its first command to the end of its commit, which includes the library's hashing,
- * sessions and record encoding. {@link #replay} then times the same batches on the baseline. Takes no snapshots. Apply thread only.
+ * sessions and record encoding. The baseline applies the same batches one transaction later, before or after the adapter at random,
+ * because whichever runs first after a wake-up finds cold CPU caches. Takes no snapshots. Apply thread only.
  */
 final class PairedMachine implements DurableStateMachine {
 
@@ -19,22 +21,29 @@ final class PairedMachine implements DurableStateMachine {
 
     private final DurableStateMachine adapter;
     private final DirectDatabase direct;
-    private final List<List<byte[]>> batches = new ArrayList<>();
+    private final SplittableRandom order = new SplittableRandom(1);
     private List<byte[]> batch = new ArrayList<>();
+    private List<byte[]> previous = List.of();
     private long startNanos;
-    private long adapterNanos;
-    private long directNanos;
-    private long commandCount;
-    private long batchCount;
+    private long previousNanos;
+    private Totals totals = new Totals(0, 0, 0, 0);
 
     PairedMachine(DurableStateMachine adapter, DirectDatabase direct) {
         this.adapter = adapter;
         this.direct = direct;
     }
 
+    /** Covers the batches that both databases have applied. */
+    Totals totals() {
+        return totals;
+    }
+
     @Override
     public byte[] apply(Command command) {
         if (batch.isEmpty()) {
+            if (order.nextBoolean()) {
+                replayPrevious();
+            }
             startNanos = System.nanoTime();
         }
         batch.add(command.data());
@@ -45,27 +54,31 @@ final class PairedMachine implements DurableStateMachine {
     public void commit(RecordChanges changes) {
         adapter.commit(changes);
         if (!batch.isEmpty()) {
-            adapterNanos += System.nanoTime() - startNanos;
-            batches.add(batch);
+            long nanos = System.nanoTime() - startNanos;
+            replayPrevious();
+            previous = batch;
+            previousNanos = nanos;
             batch = new ArrayList<>();
         }
     }
 
-    /** Applies the batches since the last call to the baseline, and returns the totals since the start. */
-    Totals replay() {
+    private void replayPrevious() {
+        if (previous.isEmpty()) {
+            return;
+        }
         long start = System.nanoTime();
         try {
-            for (List<byte[]> commands : batches) {
-                direct.apply(commands);
-                commandCount += commands.size();
-            }
+            direct.apply(previous);
         } catch (SQLException | RocksDBException e) {
             throw new IllegalStateException(e);
         }
-        directNanos += System.nanoTime() - start;
-        batchCount += batches.size();
-        batches.clear();
-        return new Totals(commandCount, batchCount, adapterNanos, directNanos);
+        long nanos = System.nanoTime() - start;
+        totals = new Totals(
+                totals.commands() + previous.size(),
+                totals.batches() + 1,
+                totals.adapterNanos() + previousNanos,
+                totals.directNanos() + nanos);
+        previous = List.of();
     }
 
     @Override

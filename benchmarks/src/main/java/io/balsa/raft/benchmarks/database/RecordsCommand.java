@@ -133,7 +133,7 @@ public final class RecordsCommand implements Callable<Integer> {
                 for (int burst : bursts) {
                     runRounds(setting.and("sessions", count).and("burst", burst), () -> {
                         propose(node, sessions, burst);
-                        return node.read(ReadPolicy.LINEARIZABLE, machine::replay)
+                        return node.read(ReadPolicy.LINEARIZABLE, machine::totals)
                                 .join();
                     });
                 }

@@ -33,7 +33,7 @@ public final class SqliteStateMachine implements DurableStateMachine, FileSnapsh
     @FunctionalInterface
     public interface Query<T> {
 
-        /** Computes a result that does not refer to the connection, and closes its statements. */
+        /** Computes a result that does not refer to the connection. Close statements, but never commit, roll back or close it. */
         T run(Connection db) throws SQLException;
     }
 
