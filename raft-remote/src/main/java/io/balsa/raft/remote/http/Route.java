@@ -11,8 +11,9 @@ import java.util.Set;
  * @param rights the caller needs one of these for the request's group; if empty, the route is public
  * @param maxBodyBytes a longer body is refused with status 413
  * @param handler produces the response
+ * @param scope which groups a request concerns
  */
-public record Route(String method, String path, Set<Right> rights, int maxBodyBytes, Handler handler) {
+public record Route(String method, String path, Set<Right> rights, int maxBodyBytes, Handler handler, Scope scope) {
 
     private static final int DEFAULT_BODY_BYTES = 64 << 10;
 
@@ -24,8 +25,21 @@ public record Route(String method, String path, Set<Right> rights, int maxBodyBy
         Response handle(Request request) throws IOException, InterruptedException;
     }
 
+    /** Which groups a request concerns. */
+    public enum Scope {
+        /** The one in its {@code group} parameter. */
+        ONE_GROUP,
+        /** Any number of them; the handler must check {@link Caller#may} for each. */
+        ANY_GROUPS
+    }
+
     public Route {
         rights = Set.copyOf(rights);
+    }
+
+    /** A route for one group. */
+    public Route(String method, String path, Set<Right> rights, int maxBodyBytes, Handler handler) {
+        this(method, path, rights, maxBodyBytes, handler, Scope.ONE_GROUP);
     }
 
     /** A route that needs this right and accepts 64 KiB. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.balsa.raft.remote.protocol.Batch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -91,8 +90,7 @@ public final class Router implements HttpHandler {
     }
 
     private static void authorize(Caller caller, Route route, int group) {
-        // A batch names a group per item, so its handler applies the rule.
-        AccessControl.Rule rule = route.path().equals(Batch.PATH) ? (name, right, id) -> true : caller.rule();
+        AccessControl.Rule rule = route.scope() == Route.Scope.ANY_GROUPS ? (name, right, id) -> true : caller.rule();
         new Caller(caller.name(), caller.rights(), rule).require(route.rights(), group);
     }
 

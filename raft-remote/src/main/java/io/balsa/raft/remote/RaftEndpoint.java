@@ -1,0 +1,327 @@
+package io.balsa.raft.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.remote.admin.AddressBook;
+import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.admin.HealthApi;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Exchange;
+import io.balsa.raft.remote.http.JdkExchange;
+import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.Request;
+import io.balsa.raft.remote.http.Response;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.remote.http.Route;
+import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.live.LiveApi;
+import io.balsa.raft.remote.protocol.EndpointAddress;
+import io.balsa.raft.remote.server.BatchRoute;
+import io.balsa.raft.remote.server.Dispatcher;
+import io.balsa.raft.remote.server.Groups;
+import io.balsa.raft.remote.server.JettyListener;
+import io.balsa.raft.transport.http.HttpTransport;
+import io.balsa.raft.transport.http.LinkStatus;
+import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves a node to {@link RaftClient}s and operators over HTTP, and announces its address to the other members. Give
+ * every node one. It may start before or after its node, and does not own it. Thread-safe.
+ *
+ * <pre>{@code
+ * RaftEndpoint endpoint = RaftEndpoint.builder(node).listen("127.0.0.1:8001").admin().start();
+ * }</pre>
+ */
+public final class RaftEndpoint implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
+    private static final long ANNOUNCE_MILLIS = 500;
+
+    private final URI uri;
+    private final Router router;
+    private final LiveApi live;
+    private final Optional<JettyListener> listener;
+    private final ScheduledExecutorService announcer;
+
+    private RaftEndpoint(Groups groups, URI uri, Router router, LiveApi live, Optional<JettyListener> listener) {
+        this.uri = uri;
+        this.router = router;
+        this.live = live;
+        this.listener = listener;
+        announcer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "raft-" + groups.self().value() + "-endpoint-announcer");
+            thread.setDaemon(true);
+            return thread;
+        });
+        announce(groups, uri);
+        var unused = announcer.scheduleWithFixedDelay(
+                () -> announce(groups, uri), ANNOUNCE_MILLIS, ANNOUNCE_MILLIS, TimeUnit.MILLISECONDS);
+        LOG.info("node={} cluster={} serves clients at {}", groups.self().value(), groups.cluster(), uri);
+    }
+
+    private static void announce(Groups groups, URI uri) {
+        try {
+            groups.clientAddresses().announce(uri.toString());
+        } catch (RuntimeException e) { // it would cancel all later announcements
+            LOG.warn("node={} cannot announce {}; retrying", groups.self().value(), uri, e);
+        }
+    }
+
+    /** A builder for an endpoint that serves this node as group 0. */
+    public static Builder builder(RaftNode node) {
+        return new Builder(Groups.of(Objects.requireNonNull(node, "node")));
+    }
+
+    /** The advertised base URL, without a trailing slash. */
+    public URI uri() {
+        return uri;
+    }
+
+    /** The port of the endpoint's own listener; empty if it is mounted. */
+    public OptionalInt port() {
+        return listener.stream().mapToInt(JettyListener::port).findAny();
+    }
+
+    /** A handler for a context of the JDK's HTTP server, whose executor must run requests concurrently. */
+    public HttpHandler handler() {
+        return exchange -> {
+            serve(new JdkExchange(exchange));
+            exchange.close();
+        };
+    }
+
+    /** Serves one request of any server, and blocks until the response is sent. After an exception, abort the connection. */
+    public void serve(Exchange exchange) throws IOException {
+        if (announcer.isShutdown()) {
+            Response.error(410, "this endpoint is closed").sendTo(exchange);
+        } else {
+            router.serve(exchange);
+        }
+    }
+
+    /** Stops serving, within about a second. Clients retry their pending requests on other nodes. Idempotent. */
+    @Override
+    public void close() {
+        announcer.shutdown(); // an interrupt could close a peer connection
+        live.close();
+        listener.ifPresent(JettyListener::close);
+    }
+
+    /** Builds an endpoint. By default it serves loopback only, without the admin API. Not thread-safe. */
+    public static final class Builder {
+
+        private final Groups groups;
+        private final List<Route> extraRoutes = new ArrayList<>();
+        private Optional<URI> listen = Optional.empty();
+        private Optional<String> advertised = Optional.empty();
+        private Optional<SSLContext> tls = Optional.empty();
+        private Optional<GroupQueries> queries = Optional.empty();
+        private Optional<Path> backupDirectory = Optional.empty();
+        private Supplier<List<LinkStatus>> links = List::of;
+        private AccessControl access = AccessControl.builder().build();
+        private Limits limits = Limits.defaults();
+        private boolean plaintext;
+        private boolean admin;
+        private boolean livePage;
+
+        Builder(Groups groups) {
+            this.groups = groups;
+        }
+
+        /** The {@code host:port} to bind. The default is a free port on 127.0.0.1. */
+        public Builder listen(String address) {
+            if (address.contains("/")) {
+                throw new IllegalArgumentException("the listen address must be host:port, not '" + address + "'");
+            }
+            listen = Optional.of(EndpointAddress.parse(address, "http"));
+            return this;
+        }
+
+        /** The URL or {@code host:port} at which clients reach this endpoint. The default is the listen address. */
+        public Builder advertise(String address) {
+            URI parsed = EndpointAddress.parse(address, "http");
+            if (parsed.getPort() == 0 || Set.of("0.0.0.0", "[::]").contains(parsed.getHost())) {
+                throw new IllegalArgumentException(
+                        "clients cannot connect to the advertised address '" + address + "'");
+            }
+            advertised = Optional.of(address);
+            return this;
+        }
+
+        /** Serves TLS 1.3. The context's trust decides which client certificates are accepted. */
+        public Builder tls(SSLContext context) {
+            tls = Optional.of(context);
+            return this;
+        }
+
+        /** Serves TLS with {@link Tls#newContext}. Throws {@link UncheckedIOException} if the files cannot be used. */
+        public Builder tls(Tls certificates) {
+            return tls(ClientTls.contextOf(certificates));
+        }
+
+        /** Who may do what. By default, loopback callers may do everything that is enabled. */
+        public Builder access(AccessControl control) {
+            access = Objects.requireNonNull(control, "control");
+            return this;
+        }
+
+        /** Serves other machines without TLS: see {@link AccessControl#allowingPlaintext}. */
+        public Builder plaintext() {
+            plaintext = true;
+            return this;
+        }
+
+        /** Answers queries with this function instead of {@link RaftNode#query}. */
+        public Builder queries(GroupQueries handler) {
+            queries = Optional.of(handler);
+            return this;
+        }
+
+        /** Replaces {@link Limits#defaults}. */
+        public Builder limits(Limits limits) {
+            this.limits = Objects.requireNonNull(limits, "limits");
+            return this;
+        }
+
+        /** Enables the routes below {@code /admin}. Status and health are always served. */
+        public Builder admin() {
+            admin = true;
+            return this;
+        }
+
+        /** Enables the live page at {@code /ui/}. */
+        public Builder livePage() {
+            livePage = true;
+            return this;
+        }
+
+        /** Adds the state of the peer connections to the status, for example from {@link HttpTransport#links}. */
+        public Builder links(Supplier<List<LinkStatus>> source) {
+            links = Objects.requireNonNull(source, "source");
+            return this;
+        }
+
+        /** Where a backup is staged until it is downloaded. The default is the JVM's temporary directory. */
+        public Builder backupDirectory(Path directory) {
+            backupDirectory = Optional.of(directory);
+            return this;
+        }
+
+        /** Adds a route of the application. Built-in routes take precedence. */
+        public Builder route(Route route) {
+            extraRoutes.add(Objects.requireNonNull(route, "route"));
+            return this;
+        }
+
+        /**
+         * Starts serving on the endpoint's own port.
+         *
+         * @throws IllegalArgumentException if the address is unprotected, or is a wildcard and none is advertised
+         * @throws UncheckedIOException if the address cannot be bound
+         */
+        public RaftEndpoint start() {
+            URI local = listen.orElse(URI.create("http://127.0.0.1:0"));
+            InetSocketAddress address = new InetSocketAddress(local.getHost(), local.getPort());
+            if (address.isUnresolved()) {
+                throw new IllegalArgumentException("cannot resolve the listen address " + local.getAuthority());
+            }
+            if (plaintext && tls.isPresent()) {
+                throw new IllegalArgumentException("choose either TLS or plaintext, not both");
+            }
+            effectiveAccess().checkListener(address.getAddress(), tls);
+            if (address.getAddress().isAnyLocalAddress() && advertised.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "listening on " + local.getAuthority() + " needs an advertised address that clients can reach");
+            }
+            if (tls.isPresent() && advertised.orElse("").startsWith("http://")) {
+                throw new IllegalArgumentException(
+                        "an endpoint with TLS must advertise https, not " + advertised.orElseThrow());
+            }
+            LiveApi live = new LiveApi(groups::node, addressBook());
+            Router router = router(live);
+            JettyListener listener =
+                    new JettyListener("raft-" + groups.self().value() + "-endpoint", address, tls, limits, router);
+            URI uri = EndpointAddress.parse(
+                    advertised.orElse(local.getHost() + ":" + listener.port()), tls.isPresent() ? "https" : "http");
+            return new RaftEndpoint(groups, uri, router, live, Optional.of(listener));
+        }
+
+        /**
+         * Creates an endpoint without a listener. Pass it requests through {@link RaftEndpoint#handler} or
+         * {@link RaftEndpoint#serve}.
+         *
+         * @throws IllegalStateException if no address is advertised, or a listen address or TLS is set
+         */
+        public RaftEndpoint mount() {
+            if (advertised.isEmpty() || listen.isPresent() || tls.isPresent()) {
+                throw new IllegalStateException(
+                        "a mounted endpoint needs advertise(url), and takes its port and TLS from the host server");
+            }
+            LiveApi live = new LiveApi(groups::node, addressBook());
+            return new RaftEndpoint(
+                    groups, EndpointAddress.parse(advertised.get(), "http"), router(live), live, Optional.empty());
+        }
+
+        private AccessControl effectiveAccess() {
+            return plaintext ? access.allowingPlaintext() : access;
+        }
+
+        private AddressBook addressBook() {
+            ClientAddresses addresses = groups.clientAddresses();
+            return node -> Optional.ofNullable(addresses.known().get(node));
+        }
+
+        private Router router(LiveApi live) {
+            List<Route> routes = new ArrayList<>();
+            routes.add(BatchRoute.of(new Dispatcher(groups, queries, limits), limits));
+            routes.add(new Route("GET", "/groups", AdminApi.INSPECT, 0, this::listGroups, Route.Scope.ANY_GROUPS));
+            routes.addAll(new HealthApi(groups::node, addressBook(), links).routes());
+            if (admin) {
+                routes.addAll(new AdminApi(groups::node, addressBook(), backupDirectory).routes());
+            }
+            if (livePage) {
+                routes.addAll(live.routes());
+            }
+            routes.addAll(extraRoutes);
+            if (!admin) {
+                for (String method : List.of("GET", "POST", "DELETE")) {
+                    routes.add(Route.of(
+                            method,
+                            "/admin/*",
+                            Set.of(Right.values()),
+                            request -> Response.error(404, "the admin API is not enabled on this endpoint")));
+                }
+            }
+            return new Router(routes, effectiveAccess(), limits);
+        }
+
+        private Response listGroups(Request request) {
+            List<Integer> visible = groups.ids().stream()
+                    .filter(id -> request.caller().may(Right.READ, id)
+                            || request.caller().may(Right.ADMIN, id))
+                    .toList();
+            return Response.of(200, "application/json", ("{\"groups\":" + visible + "}\n").getBytes(UTF_8));
+        }
+    }
+}

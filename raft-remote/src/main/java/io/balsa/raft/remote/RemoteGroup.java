@@ -1,0 +1,81 @@
+package io.balsa.raft.remote;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftSession;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.ResultDroppedException;
+import io.balsa.raft.SessionChannel;
+import io.balsa.raft.SessionExpiredException;
+import io.balsa.raft.SessionRetry;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.client.ClientCore;
+import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.typed.ServiceChannel;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One Raft group of a {@link RaftClient}. A cheap, thread-safe handle whose methods do not block.
+ *
+ * <p>A request that took no effect fails with a {@link ProposalRefusedException} (too large, invalid, timed out, or too
+ * many are pending), a {@link RequestRejectedException}, or a {@link NodeStoppedException} if the client is closed.
+ * Cancelling a future stops the retries, but a command that was already sent may still be applied.
+ */
+public final class RemoteGroup implements ServiceChannel {
+
+    private final RaftClient client;
+    private final ClientCore core;
+    private final int id;
+
+    RemoteGroup(RaftClient client, ClientCore core, int id) {
+        this.client = client;
+        this.core = core;
+        this.id = id;
+    }
+
+    /** The group's id. */
+    public int id() {
+        return id;
+    }
+
+    /**
+     * Proposes a command and retries it through a session until the client's timeout. If the future succeeds, the
+     * command was applied exactly once; it is never applied twice. Concurrent commands may be applied in any order.
+     *
+     * @param command owned by the client after the call
+     * @return the result; or, besides the failures above, an {@link OutcomeUnknownException},
+     *     {@link SessionExpiredException} or {@link ResultDroppedException}. Check {@link RaftException#outcome}
+     */
+    @Override
+    public CompletableFuture<Applied> propose(byte[] command) {
+        return client.deliver(core.propose(id, Objects.requireNonNull(command, "command")));
+    }
+
+    /** Runs a query on any node that can satisfy the policy, and retries it until the client's timeout. */
+    @Override
+    public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
+        return read(policy, 0, query);
+    }
+
+    /** Runs a query once the node has applied {@code minIndex}, such as the {@link Applied#index} of a command. */
+    public CompletableFuture<byte[]> read(ReadPolicy policy, long minIndex, byte[] query) {
+        return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query)));
+    }
+
+    /**
+     * A channel for a {@link RaftSession} with its own {@link SessionRetry}, which can resolve commands after a timeout
+     * or a restart. Each call finds the leader and appends at most once.
+     */
+    public SessionChannel sessions() {
+        return request -> client.deliver(core.send(Item.session(id, request)));
+    }
+
+    /** A new, blocking admin client for the endpoints known now, with this client's credentials and timeout. */
+    public AdminClient admin() {
+        return client.admin(id);
+    }
+}

@@ -1,0 +1,185 @@
+package io.balsa.raft.remote.server;
+
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.remote.GroupQueries;
+import io.balsa.raft.remote.http.Caller;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.protocol.Reply.Status;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+/** Submits the items of a batch to their groups, each at most once. Thread-safe, with no threads, clock or I/O. */
+public final class Dispatcher {
+
+    private static final int MAX_MESSAGE_LENGTH = 300;
+
+    private final Groups groups;
+    private final Optional<GroupQueries> queries;
+    private final Semaphore replyBytes;
+    private final int maxResultBytes;
+
+    public Dispatcher(Groups groups, Optional<GroupQueries> queries, Limits limits) {
+        this.groups = groups;
+        this.queries = queries;
+
+        replyBytes = new Semaphore(limits.maxBufferedBytes());
+        maxResultBytes = Math.min(limits.maxBufferedBytes() / 2, Reply.MAX_PAYLOAD_BYTES);
+    }
+
+    /** Starts a batch, which the caller must close. An {@link HttpProblem} means that no item was submitted. */
+    public RunningBatch start(Batch batch, Caller caller) {
+        if (!batch.cluster().equals(groups.cluster())) {
+            throw new HttpProblem(
+                    421, "this node belongs to cluster '" + groups.cluster() + "', not '" + batch.cluster() + "'");
+        }
+        Reply directory = Reply.of(
+                0,
+                Status.DIRECTORY,
+                String.join("\n", groups.clientAddresses().known().values()));
+        RunningBatch running = new RunningBatch(
+                batch.items().size(),
+                replyBytes,
+                directory.checksum() == batch.directoryChecksum() ? List.of() : List.of(directory));
+        for (int i = 0; i < batch.items().size(); i++) {
+            try {
+                submit(running, i, batch.items().get(i), caller);
+            } catch (RuntimeException e) {
+                running.add(Reply.of(i, Status.UNKNOWN, message(e)));
+            }
+        }
+        return running;
+    }
+
+    private void submit(RunningBatch running, int index, Item item, Caller caller) {
+        Optional<RaftNode> node = groups.find(item.group());
+        if (!caller.may(item.isRead() ? Right.READ : Right.WRITE, item.group())) {
+            running.add(Reply.of(
+                    index,
+                    Status.FORBIDDEN,
+                    "'" + caller.name() + "' lacks the " + (item.isRead() ? "read" : "write") + " right for group "
+                            + item.group()));
+        } else if (node.isEmpty()) {
+            running.add(Reply.of(
+                    index, Status.UNKNOWN_GROUP, "node " + groups.self().value() + " has no group " + item.group()));
+        } else {
+            switch (item.kind()) {
+                case SESSION -> propose(running, index, item, node.get());
+                case LINEARIZABLE_READ -> read(running, index, item, node.get(), ReadPolicy.LINEARIZABLE);
+                case LEASE_READ -> read(running, index, item, node.get(), ReadPolicy.LEASE);
+                case LOCAL_READ -> read(running, index, item, node.get(), ReadPolicy.LOCAL);
+            }
+        }
+    }
+
+    private void propose(RunningBatch running, int index, Item item, RaftNode node) {
+        CompletableFuture<byte[]> proposal;
+        try {
+            proposal = node.sessions().propose(item.payload());
+        } catch (IllegalArgumentException e) {
+            running.add(Reply.of(index, Status.INVALID, message(e)));
+            return;
+        }
+        var unused = proposal.whenComplete((result, failure) -> {
+            if (failure != null) {
+                running.add(failed(index, failure));
+            } else if (result.length > maxResultBytes || !running.reserve(result.length)) {
+                running.add(
+                        Reply.of(index, Status.UNKNOWN, "no buffer space for a result of " + result.length + " bytes"));
+            } else {
+                running.add(new Reply(index, Status.OK, result));
+            }
+        });
+    }
+
+    private void read(RunningBatch running, int index, Item item, RaftNode node, ReadPolicy policy) {
+        if (policy == ReadPolicy.LOCAL && !node.status().membership().contains(groups.self())) {
+            running.add(
+                    Reply.of(index, Status.UNAVAILABLE, "node " + groups.self().value() + " is not a member"));
+            return;
+        }
+        CompletableFuture<byte[]> read;
+        try {
+            read = queries.isEmpty()
+                    ? node.query(policy, item.minIndex(), item.payload())
+                    : node.read(
+                            policy,
+                            item.minIndex(),
+                            () -> Objects.requireNonNull(
+                                    queries.get().answer(item.group(), item.payload()),
+                                    "the query handler returned null"));
+        } catch (UnsupportedOperationException e) {
+            read = CompletableFuture.failedFuture(e);
+        }
+        running.track(read);
+        var unused = read.whenComplete((answer, failure) ->
+                running.add(failure == null ? answered(running, index, answer) : readFailed(index, failure)));
+    }
+
+    private Reply answered(RunningBatch running, int index, byte[] answer) {
+        if (answer.length > maxResultBytes) {
+            return Reply.of(
+                    index,
+                    Status.TOO_LARGE,
+                    "the answer of " + answer.length + " bytes exceeds the limit of " + maxResultBytes);
+        }
+        if (running.reserve(answer.length)) {
+            return new Reply(index, Status.OK, answer);
+        }
+        running.cancelReads(); // the apply thread would compute their answers in vain
+        return Reply.of(index, Status.BUSY, RunningBatch.OVERLOADED);
+    }
+
+    private Reply readFailed(int index, Throwable failure) {
+        if (failure instanceof CancellationException) {
+            return Reply.of(index, Status.BUSY, RunningBatch.OVERLOADED);
+        }
+        return failure instanceof RaftException
+                ? failed(index, failure)
+                : Reply.of(index, Status.QUERY_FAILED, message(failure));
+    }
+
+    private Reply failed(int index, Throwable failure) {
+        if (failure instanceof NotLeaderException notLeader
+                && notLeader.leader().isPresent()) {
+            NodeId leader = notLeader.leader().get().id();
+            String address = groups.clientAddresses().known().get(leader);
+            return address == null
+                    ? Reply.of(
+                            index,
+                            Status.UNAVAILABLE,
+                            "node " + leader.value() + " leads but has announced no endpoint")
+                    : Reply.of(index, Status.REDIRECT, address);
+        }
+        if (failure instanceof ProposalRefusedException refused) {
+            Status status = switch (refused.reason()) {
+                case TOO_LARGE -> Status.TOO_LARGE;
+                case TIMED_OUT -> Status.UNAVAILABLE;
+                default -> refused.reason().isRetryable() ? Status.BUSY : Status.INVALID;
+            };
+            return Reply.of(index, status, message(failure));
+        }
+        boolean notApplied = failure instanceof RaftException e && e.outcome() == Outcome.NOT_APPLIED;
+        return Reply.of(index, notApplied ? Status.UNAVAILABLE : Status.UNKNOWN, message(failure));
+    }
+
+    private static String message(Throwable failure) {
+        String message = Objects.requireNonNullElse(
+                failure.getMessage(), failure.getClass().getSimpleName());
+        return message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+    }
+}
