@@ -5,6 +5,7 @@ import io.balsa.raft.benchmarks.cluster.DatabaseCommand;
 import io.balsa.raft.benchmarks.cluster.FailoverCommand;
 import io.balsa.raft.benchmarks.cluster.OpenLoopCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
+import io.balsa.raft.benchmarks.cluster.RemoteCommand;
 import io.balsa.raft.benchmarks.cluster.RestartCommand;
 import io.balsa.raft.benchmarks.cluster.StalledCommand;
 import io.balsa.raft.benchmarks.database.RecordsCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
             ClusterCommand.class,
             OpenLoopCommand.class,
             ReadsCommand.class,
+            RemoteCommand.class,
             StalledCommand.class,
             FailoverCommand.class,
             RestartCommand.class,

@@ -57,6 +57,7 @@ public final class Conversation {
     private String answer(String[] words) throws IOException, InterruptedException {
         return switch (words[0]) {
             case "leads" -> Boolean.toString(server.leads());
+            case "endpoint" -> server.openEndpoint();
             case "facts" -> Machine.facts();
             case "counters" -> Counters.ofThisProcess(meter, allocations).toLine();
             case "memory" -> Memory.look().toLine();

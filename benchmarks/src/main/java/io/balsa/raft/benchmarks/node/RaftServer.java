@@ -4,18 +4,21 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.benchmarks.measure.MeteredDisk;
+import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A node of the library, with a state machine that does next to nothing and a disk whose syncs are measured. */
 final class RaftServer implements Server {
 
     private final CountingMachine machine = new CountingMachine();
     private final RaftNode node;
+    private @Nullable RaftEndpoint endpoint;
 
     /** With these settings. */
     RaftServer(ServerSetup setup, UnaryOperator<RaftNode.Builder> settings) {
@@ -54,7 +57,18 @@ final class RaftServer implements Server {
     }
 
     @Override
+    public String openEndpoint() {
+        if (endpoint == null) {
+            endpoint = RaftEndpoint.builder(node).start();
+        }
+        return endpoint.uri().toString();
+    }
+
+    @Override
     public void close() {
+        if (endpoint != null) {
+            endpoint.close();
+        }
         node.close();
     }
 }

@@ -17,6 +17,11 @@ interface Server extends AutoCloseable {
         return CompletableFuture.failedFuture(new IllegalStateException("this subject does not support reads"));
     }
 
+    /** Starts serving remote clients, and returns the address. */
+    default String openEndpoint() {
+        throw new IllegalStateException("this subject has no endpoint");
+    }
+
     @Override
     void close();
 }
