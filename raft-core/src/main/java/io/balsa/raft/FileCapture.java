@@ -10,7 +10,6 @@ import java.util.List;
  * A point-in-time view of the state as files, returned by {@link FileSnapshots#capture}. The snapshot thread uses it while
  * commands are being applied, and always calls {@link #close}, which may delete the files.
  */
-@FunctionalInterface
 public interface FileCapture extends SnapshotWriter {
 
     /**
@@ -25,6 +24,6 @@ public interface FileCapture extends SnapshotWriter {
     @Override
     default void writeTo(OutputStream out) throws IOException {
         FileManifest.writeStream(
-                files(), bytes -> out.write(bytes.array(), bytes.position(), bytes.remaining()), () -> {});
+                files(), bytes -> out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()), () -> {});
     }
 }

@@ -5,12 +5,18 @@ import static io.balsa.raft.testkit.conformance.Values.announced;
 import static io.balsa.raft.testkit.conformance.Values.at;
 import static io.balsa.raft.testkit.conformance.Values.bytes;
 
+import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StoredState;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +29,10 @@ final class SnapshotPromises {
                     "A snapshot that was committed is found again, byte by byte, with its position, membership, size and"
                             + " checksum; also one of no bytes, and a large one.",
                     SnapshotPromises::snapshotsAreKept),
+            StoragePromise.of(
+                    "file-sets-are-kept",
+                    "A file set, taken or received, reads back as its manifest followed by its files.",
+                    SnapshotPromises::fileSetsAreKept),
             StoragePromise.of(
                     "snapshots-leave-the-log-alone",
                     "Taking a snapshot drops no entry: that is for compaction.",
@@ -72,6 +82,41 @@ final class SnapshotPromises {
 
             Expect.equal(bench.reopen().snapshot(), Optional.of(taken), "the snapshot after a restart");
             Expect.that(bench.contentsOf(at(4, 2)).equals(contents), "The bytes have changed in a restart.");
+        }
+    }
+
+    private static void fileSetsAreKept(Bench bench) {
+        List<SnapshotFile> files = List.of(file("a", "same"), file("empty", ""), file("b", "same"), file("c", "other"));
+        ByteBuffer stream = ByteBuffer.allocate(1024);
+        bench.appendSix();
+        SnapshotInfo taken;
+        try (SnapshotSink sink = bench.storage().beginSnapshot(at(4, 2), 0, LATER)) {
+            FileManifest.writeStream(files, stream::put, () -> {});
+            sink.writeFiles(files, () -> {});
+            taken = sink.commit();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        expectStream(bench, taken, stream.flip());
+
+        SnapshotInfo sent = new SnapshotInfo(at(9, 3), 0, LATER, taken.sizeBytes(), taken.checksum());
+        try (SnapshotSink sink = bench.storage().receiveSnapshot(sent)) {
+            sink.write(stream.duplicate());
+            sink.commit();
+        }
+        expectStream(bench, sent, stream);
+    }
+
+    private static SnapshotFile file(String name, String text) {
+        return SnapshotFile.copied(name, () -> new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static void expectStream(Bench bench, SnapshotInfo snapshot, ByteBuffer stream) {
+        try (SnapshotSource source =
+                bench.storage().openSnapshot(snapshot.last()).orElseThrow()) {
+            ByteBuffer read = ByteBuffer.allocate(stream.capacity());
+            source.read(0, read);
+            Expect.equal(read.flip(), stream, "the stream of a file set");
         }
     }
 

@@ -6,12 +6,14 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.DamagedSnapshotException;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,15 @@ final class SnapshotMistakes {
                     return super.beginSnapshot(last, 0, Bench.FOUNDING);
                 }
             }),
+            inMemory(
+                    "file-sets-are-kept",
+                    (sound, memo) -> withSink(sound, sink -> new Wrapped.WrappedSink(sink) {
+                        @Override
+                        public void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress)
+                                throws IOException {
+                            super.writeFiles(files.subList(1, files.size()), progress);
+                        }
+                    })),
             inMemory(
                     "snapshots-leave-the-log-alone",
                     (sound, memo) -> withSink(sound, sink -> new Wrapped.WrappedSink(sink) {
