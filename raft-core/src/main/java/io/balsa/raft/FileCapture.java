@@ -21,9 +21,19 @@ public interface FileCapture extends SnapshotWriter {
      */
     List<SnapshotFile> files() throws IOException;
 
+    /**
+     * What the node calls for a file set; the default calls {@link #files()}. Override it if that takes seconds, and report
+     * progress regularly on the calling thread: the node then reports no stall, and can cancel the work when it closes.
+     */
+    default List<SnapshotFile> files(SnapshotFile.Progress progress) throws IOException {
+        return files();
+    }
+
     @Override
     default void writeTo(OutputStream out) throws IOException {
         FileManifest.writeStream(
-                files(), bytes -> out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()), () -> {});
+                files(),
+                bytes -> out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()),
+                () -> {});
     }
 }

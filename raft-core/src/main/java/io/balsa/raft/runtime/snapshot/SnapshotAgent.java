@@ -8,6 +8,7 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.Storage;
@@ -136,7 +137,8 @@ public final class SnapshotAgent extends AbstractAgent {
             SnapshotInfo info;
             try (SnapshotSink sink = storage.beginSnapshot(label.last, label.membershipIndex, label.membership)) {
                 if (capture.view instanceof StateSnapshots.FileSet set) {
-                    sink.writeFiles(SnapshotContent.files(capture.sections, set.capture()), this::onFileProgress);
+                    SnapshotFile.Progress progress = this::onFileProgress;
+                    sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
                 } else {
                     write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
                 }

@@ -136,14 +136,15 @@ public final class SnapshotContent {
     }
 
     /** The files of a file-set snapshot: the library's, then the state machine's. */
-    static List<SnapshotFile> files(List<Captured> sections, FileCapture capture) throws IOException {
+    static List<SnapshotFile> files(List<Captured> sections, FileCapture capture, SnapshotFile.Progress progress)
+            throws IOException {
         ByteArrayOutputStream library = new ByteArrayOutputStream();
         write(library, false, sections, out -> {});
         byte[] bytes = library.toByteArray();
         List<SnapshotFile> files = new ArrayList<>();
         files.add(SnapshotFile.copied(LIBRARY_FILE, () -> new ByteArrayInputStream(bytes)));
         try {
-            files.addAll(List.copyOf(capture.files()));
+            files.addAll(List.copyOf(capture.files(progress)));
         } catch (RuntimeException e) {
             throw new IOException("the state machine could not produce its files: " + e, e);
         }

@@ -75,7 +75,7 @@ class StateSnapshotsTest {
 
     private static byte[] fileSet(FileCapture capture) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        FileCapture all = () -> SnapshotContent.files(List.of(), capture);
+        FileCapture all = () -> SnapshotContent.files(List.of(), capture, () -> {});
         all.writeTo(out);
         return out.toByteArray();
     }
@@ -154,6 +154,28 @@ class StateSnapshotsTest {
     @ValueSource(strings = {"a", "A", "balsa-library"})
     void aRepeatedNameIsRefused(String name) {
         assertThatThrownBy(() -> fileSet(() -> List.of(file("a"), file(name)))).hasMessageContaining("two files named");
+    }
+
+    @Test
+    void aSlowCaptureCanBeCancelled() {
+        FileCapture slow = new FileCapture() {
+            @Override
+            public List<SnapshotFile> files() {
+                return List.of();
+            }
+
+            @Override
+            public List<SnapshotFile> files(SnapshotFile.Progress progress) throws IOException {
+                progress.step();
+                return files();
+            }
+        };
+        SnapshotFile.Progress closing = () -> {
+            throw new IOException("closing");
+        };
+
+        assertThatThrownBy(() -> SnapshotContent.files(List.of(), slow, closing))
+                .hasMessage("closing");
     }
 
     @Test
