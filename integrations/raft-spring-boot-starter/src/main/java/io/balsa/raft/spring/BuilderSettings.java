@@ -1,0 +1,70 @@
+package io.balsa.raft.spring;
+
+import io.balsa.raft.text.Durations;
+import io.balsa.raft.text.Numbers;
+import io.balsa.raft.text.Sizes;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.NestedExceptionUtils;
+
+/** Applies properties to the builder methods of the same name, so that the starter repeats no setting or default. */
+final class BuilderSettings {
+
+    private BuilderSettings() {}
+
+    static <B> B apply(String prefix, Map<String, String> settings, B builder) {
+        List<Method> setters = Stream.of(builder.getClass().getMethods())
+                .filter(BuilderSettings::isSetter)
+                .toList();
+        settings.forEach((name, text) -> {
+            String property = prefix + "." + name;
+            Method setter = setters.stream()
+                    .filter(method -> method.getName().equalsIgnoreCase(name.replaceAll("[-_.]", "")))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(property + " is unknown; use one of "
+                            + setters.stream()
+                                    .map(BuilderSettings::propertyName)
+                                    .sorted()
+                                    .toList()));
+            try {
+                setter.invoke(builder, parse(setter, text.strip()));
+            } catch (ReflectiveOperationException | RuntimeException e) {
+                throw new IllegalArgumentException(
+                        property + " is invalid: "
+                                + NestedExceptionUtils.getMostSpecificCause(e).getMessage(),
+                        e);
+            }
+        });
+        return builder;
+    }
+
+    private static boolean isSetter(Method method) {
+        if (method.getParameterCount() != 1 || method.getReturnType() != method.getDeclaringClass()) {
+            return false;
+        }
+        Class<?> type = method.getParameterTypes()[0];
+        return type.isPrimitive() || type.isEnum() || type == Duration.class;
+    }
+
+    private static Object parse(Method setter, String text) {
+        Class<?> type = setter.getParameterTypes()[0];
+        Object value = text;
+        if (type == Duration.class) {
+            value = Durations.parse(text);
+        } else if (type == long.class || type == int.class) {
+            value = propertyName(setter).matches(".*(bytes|budget).*") ? Sizes.parse(text) : Numbers.parseLong(text);
+        }
+        return Objects.requireNonNull(
+                ApplicationConversionService.getSharedInstance().convert(value, type), "it is empty");
+    }
+
+    private static String propertyName(Method setter) {
+        return setter.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+    }
+}

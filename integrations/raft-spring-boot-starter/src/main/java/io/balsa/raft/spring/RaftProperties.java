@@ -1,0 +1,127 @@
+package io.balsa.raft.spring;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The {@code balsa.*} properties. Not public, so that the records can gain components.
+ *
+ * @param cluster Name of the cluster, shared by its nodes and clients.
+ * @param config Settings of RaftConfig, such as election-timeout.
+ * @param snapshots Settings of SnapshotConfig, such as every-entries.
+ * @param storage Settings of FileStorage, such as segment-bytes.
+ * @param transport Settings of HttpTransport, such as connect-timeout.
+ */
+@ConfigurationProperties(prefix = "balsa", ignoreUnknownFields = false)
+record RaftProperties(
+        @Nullable String cluster,
+        @DefaultValue Node node,
+        @DefaultValue Peers peers,
+        @DefaultValue Server endpoint,
+        @DefaultValue Client client,
+        @DefaultValue Map<String, String> config,
+        @DefaultValue Map<String, String> snapshots,
+        @DefaultValue Map<String, String> storage,
+        @DefaultValue Map<String, String> transport) {
+
+    /**
+     * The local node.
+     *
+     * @param id Positive id of this node.
+     * @param data Data directory.
+     * @param members Peer addresses of the initial voters, by id.
+     * @param learners Peer addresses of the initial learners, by id.
+     * @param addressOverrides Peer addresses to use instead of the replicated ones, by id.
+     * @param join Whether to wait to be added to the members' cluster instead of bootstrapping.
+     * @param rebuildState Whether to rebuild a durable state machine at this start.
+     */
+    record Node(
+            @Nullable Long id,
+            @Nullable String data,
+            @DefaultValue Map<Long, String> members,
+            @DefaultValue Map<Long, String> learners,
+            @DefaultValue Map<Long, String> addressOverrides,
+            boolean join,
+            boolean rebuildState) {
+
+        @Nullable
+        String ownAddress() {
+            Long self = required("node.id", id);
+            return Stream.of(addressOverrides, members, learners)
+                    .map(addresses -> addresses.get(self))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /**
+     * Connections between nodes.
+     *
+     * @param listen Address to bind. Defaults to this node's member address.
+     * @param secretFile File with the secret from which the nodes derive mutual TLS.
+     * @param sslBundle SSL bundle with this node's certificate and the cluster's CA.
+     * @param plaintext Whether to accept peers on other machines without TLS.
+     */
+    record Peers(
+            @Nullable String listen,
+            @Nullable String secretFile,
+            @Nullable String sslBundle,
+            boolean plaintext) {}
+
+    /**
+     * The endpoint for clients and operators.
+     *
+     * @param listen Address to bind.
+     * @param advertise URL at which clients reach this endpoint. Defaults to the bound address.
+     * @param admin Whether to serve the admin API.
+     * @param livePage Whether to serve the live page.
+     * @param accessFile File that grants rights to tokens and certificates.
+     * @param sslBundle SSL bundle with the server certificate and the clients' CA.
+     * @param plaintext Whether to serve other machines without TLS.
+     */
+    record Server(
+            @Nullable String listen,
+            @Nullable String advertise,
+            boolean admin,
+            boolean livePage,
+            @Nullable String accessFile,
+            @Nullable String sslBundle,
+            boolean plaintext) {}
+
+    /**
+     * The remote client.
+     *
+     * @param seeds URLs of one or more endpoints.
+     * @param token Bearer token.
+     * @param sslBundle SSL bundle with the endpoints' CA and, optionally, a client certificate.
+     * @param timeout Deadline of a request, including retries.
+     * @param plaintext Whether to send the token to other machines without TLS.
+     */
+    record Client(
+            @DefaultValue List<String> seeds,
+            @Nullable String token,
+            @Nullable String sslBundle,
+            @Nullable Duration timeout,
+            boolean plaintext) {
+
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "Client" + seeds;
+        }
+    }
+
+    static <T> T required(String name, @Nullable T value) {
+        if (value == null || value.toString().isBlank()) {
+            throw new IllegalArgumentException("balsa." + name + " is not set");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,90 @@
+package io.balsa.raft.spring;
+
+import static io.balsa.raft.spring.RaftProperties.required;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.remote.RaftClient;
+import io.balsa.raft.remote.RaftEndpoint;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.transport.http.HttpTransport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Lazy;
+
+/** Creates an endpoint from the {@code balsa.endpoint} properties and a client from {@code balsa.client}, if they are set. */
+@AutoConfiguration(after = RaftNodeAutoConfiguration.class)
+@EnableConfigurationProperties(RaftProperties.class)
+public final class RaftRemoteAutoConfiguration {
+
+    private final RaftProperties properties;
+    private final ObjectProvider<SslBundles> bundles;
+
+    RaftRemoteAutoConfiguration(RaftProperties properties, ObjectProvider<SslBundles> bundles) {
+        this.properties = properties;
+        this.bundles = bundles;
+    }
+
+    @Bean
+    @Lazy(false)
+    @Conditional(SectionCondition.OnEndpoint.class)
+    @ConditionalOnMissingBean
+    RaftEndpoint raftEndpoint(
+            ObjectProvider<RaftNode> nodes,
+            ObjectProvider<HttpTransport> transport,
+            ObjectProvider<RaftEndpointCustomizer> customizers)
+            throws IOException {
+        RaftProperties.Server endpoint = properties.endpoint();
+        RaftEndpoint.Builder builder = RaftEndpoint.builder(required("node", nodes.getIfAvailable()))
+                .listen(required("endpoint.listen", endpoint.listen()));
+        transport.ifUnique(http -> builder.links(http::links));
+        Optional.ofNullable(endpoint.advertise()).ifPresent(builder::advertise);
+        sslContext(endpoint.sslBundle()).ifPresent(builder::tls);
+        if (endpoint.accessFile() != null) {
+            builder.access(
+                    AccessControl.builder().file(Path.of(endpoint.accessFile())).build());
+        }
+        if (endpoint.plaintext()) {
+            builder.plaintext();
+        }
+        if (endpoint.admin()) {
+            builder.admin();
+        }
+        if (endpoint.livePage()) {
+            builder.livePage();
+        }
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        return builder.start();
+    }
+
+    @Bean
+    @Conditional(SectionCondition.OnClient.class)
+    @ConditionalOnMissingBean
+    RaftClient raftClient() {
+        RaftProperties.Client client = properties.client();
+        RaftClient.Builder builder = RaftClient.builder()
+                .cluster(required("cluster", properties.cluster()))
+                .seeds(client.seeds());
+        Optional.ofNullable(client.token()).ifPresent(builder::token);
+        Optional.ofNullable(client.timeout()).ifPresent(builder::timeout);
+        sslContext(client.sslBundle()).ifPresent(builder::tls);
+        if (client.plaintext()) {
+            builder.plaintext();
+        }
+        return builder.build();
+    }
+
+    private Optional<SSLContext> sslContext(@Nullable String bundle) {
+        return Optional.ofNullable(bundle)
+                .map(name -> bundles.getObject().getBundle(name).createSslContext());
+    }
+}

@@ -1,0 +1,289 @@
+package io.balsa.raft.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.remote.RaftClient;
+import io.balsa.raft.remote.RaftEndpoint;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.transport.Transport;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+@DisplayName("The Spring Boot starter")
+@Timeout(60)
+class StarterTest {
+
+    private static final byte[] POISON = {-1};
+    private static final String TOKEN = "a-token-for-this-test";
+
+    private final ApplicationContextRunner empty = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    RaftNodeAutoConfiguration.class,
+                    RaftRemoteAutoConfiguration.class,
+                    RaftMonitoringAutoConfiguration.class,
+                    SslAutoConfiguration.class));
+
+    @TempDir
+    private Path directory;
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static final class Application {
+        @Bean
+        static StateMachine counter() {
+            AtomicLong count = new AtomicLong();
+            return command -> {
+                if (command.data()[0] == POISON[0]) {
+                    throw new IllegalStateException("poison");
+                }
+                return new byte[] {(byte) count.incrementAndGet()};
+            };
+        }
+    }
+
+    @Test
+    @DisplayName("creates nothing without properties")
+    void staysOff() {
+        empty.run(context -> assertThat(context)
+                .doesNotHaveBean(RaftNode.class)
+                .doesNotHaveBean(RaftEndpoint.class)
+                .doesNotHaveBean(RaftClient.class));
+    }
+
+    @Test
+    @DisplayName("starts the node, notifies listener beans, and releases the data for the next start")
+    void runsTheNode() {
+        List<Long> terms = new CopyOnWriteArrayList<>();
+        ApplicationContextRunner runner = node().withBean(LeadershipListener.class, () -> terms::add);
+
+        for (int start : List.of(1, 2)) {
+            runner.run(context -> {
+                await().until(() -> terms.size() == start);
+                context.pause();
+                context.restart();
+                assertThat(context.getBean(RaftNode.class)
+                                .propose(new byte[1])
+                                .get()
+                                .result())
+                        .containsExactly(start);
+            });
+        }
+
+        assertThat(terms).containsExactly(1L, 2L);
+    }
+
+    @Test
+    @DisplayName("applies settings and customizers, and works without Actuator")
+    void appliesSettings() {
+        node(
+                        "balsa.config.electionTimeout=1.5s",
+                        "balsa.config.max-command-bytes=64KiB",
+                        "balsa.config.lease-reads=on",
+                        "balsa.config.idle-strategy=park",
+                        "balsa.snapshots.every-entries=5_000")
+                .withBean(RaftNodeCustomizer.class, () -> builder -> builder.cluster("custom"))
+                .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
+                .run(context -> {
+                    RaftConfig config = context.getBean(RaftConfig.class);
+                    assertThat(config.electionTimeout()).hasMillis(1500);
+                    assertThat(config.maxCommandBytes()).isEqualTo(65_536);
+                    assertThat(config.leaseReads()).isTrue();
+                    assertThat(config.snapshots().everyEntries()).isEqualTo(5000);
+                    assertThat(context.getBean(RaftNode.class).identity().cluster())
+                            .isEqualTo("custom");
+                    assertThat(context).doesNotHaveBean("raftHealthIndicator");
+                });
+    }
+
+    @Test
+    @DisplayName("lets environment variables override other properties")
+    void readsTheEnvironment() {
+        Map<String, Object> variables = Map.of("BALSA_CONFIG_ELECTIONTIMEOUT", "3s", "BALSA_TOKEN", "for balsa.jar");
+
+        node("balsa.config.election-timeout=2s")
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)))
+                .run(context -> assertThat(context.getBean(RaftConfig.class).electionTimeout())
+                        .hasSeconds(3));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "balsa.cluster=, balsa.cluster is not set",
+        "balsa.node.id=one, balsa.node.id",
+        "balsa.node.data=, balsa.node.data is not set",
+        "balsa.node.joins=true, [balsa.node.joins] were left unbound",
+        "balsa.config.timeout=1s, balsa.config.timeout is unknown",
+        "balsa.config.election-timeout=500, balsa.config.election-timeout is invalid",
+        "balsa.config.max-command-bytes=4097MiB, balsa.config.max-command-bytes is invalid",
+        "balsa.config.pre-vote=maybe, balsa.config.pre-vote is invalid",
+        "balsa.transport.max-frame-bytes=1, balsa.transport.max-frame-bytes is invalid",
+        "balsa.peers.secret-file=a balsa.peers.ssl-bundle=b, set only one of",
+        "balsa.endpoint.admin=true, balsa.endpoint.listen is not set"
+    })
+    @DisplayName("names a wrong property and stores nothing")
+    void refusesBadProperties(String properties, String message) {
+        node(properties.split(" ", -1))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    @DisplayName("reports a node that waits to join as out of service")
+    void reportsNotReady() {
+        try (LocalNetwork network = new LocalNetwork(1)) {
+            node("balsa.node.id=2", "balsa.node.join=true")
+                    .withBean(Transport.class, network::transport)
+                    .withBean(Storage.class, MemoryStorage::new)
+                    .run(context -> {
+                        assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+                        assertThat(health(context).getDetails().get("problems"))
+                                .asString()
+                                .contains("NO_MEMBER");
+                    });
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("gives Actuator metrics and health, and breaks liveness when the node fails, also during startup")
+    void reportsToActuator() {
+        try (ConfigurableApplicationContext context = application()) {
+            await().until(() -> health(context).getStatus().equals(Status.UP));
+            await().until(() -> context.getBean(MeterRegistry.class)
+                            .get("raft_has_leader")
+                            .gauge()
+                            .value()
+                    == 1);
+
+            assertThat(context.getBean(RaftNode.class).propose(POISON.clone())).failsWithin(Duration.ofSeconds(30));
+
+            awaitBroken(context);
+        }
+        try (ConfigurableApplicationContext context = application()) {
+            awaitBroken(context);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("connects a client to the endpoint over TLS, only with the right token")
+    void securesTheEndpoint() throws Exception {
+        String[] bundle = sslBundle();
+        Path access = Files.writeString(directory.resolve("access"), "token read,write teller " + TOKEN);
+
+        node(
+                        "balsa.endpoint.listen=127.0.0.1:0",
+                        "balsa.endpoint.ssl-bundle=test",
+                        "balsa.endpoint.access-file=" + access)
+                .withPropertyValues(bundle)
+                .run(server -> {
+                    URI uri = server.getBean(RaftEndpoint.class).uri();
+                    ApplicationContextRunner client = empty.withPropertyValues(bundle)
+                            .withPropertyValues(
+                                    "balsa.cluster=test",
+                                    "balsa.client.seeds[0]=" + uri,
+                                    "balsa.client.ssl-bundle=test");
+
+                    assertThat(uri).hasScheme("https");
+                    client.run(context ->
+                            assertThatThrownBy(() -> increment(context)).hasMessageContaining("HTTP 403"));
+                    client.withPropertyValues("balsa.client.token=" + TOKEN)
+                            .run(context -> assertThat(increment(context)).containsExactly(1));
+                });
+    }
+
+    private String[] sslBundle() throws Exception {
+        Path store = directory.resolve("test.p12");
+        ProcessBuilder keytool = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", store.toString());
+        keytool.command()
+                .addAll(List.of("-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass secret"
+                        .split(" ", -1)));
+        assertThat(keytool.start().waitFor()).isZero();
+        return Stream.of("keystore", "truststore")
+                .map(kind -> "spring.ssl.bundle.jks.test." + kind)
+                .flatMap(prefix -> Stream.of(prefix + ".location=" + store.toUri(), prefix + ".password=secret"))
+                .toArray(String[]::new);
+    }
+
+    private static byte[] increment(ConfigurableApplicationContext context) throws Exception {
+        return context.getBean(RaftClient.class)
+                .group(0)
+                .propose(new byte[1])
+                .get()
+                .result();
+    }
+
+    private static void awaitBroken(ConfigurableApplicationContext context) {
+        await().until(() -> context.getBean(ApplicationAvailability.class).getLivenessState() == LivenessState.BROKEN);
+        assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+    }
+
+    private static Health health(ConfigurableApplicationContext context) {
+        return context.getBean("raftHealthIndicator", HealthIndicator.class).health();
+    }
+
+    private ConfigurableApplicationContext application() {
+        return new SpringApplicationBuilder(Application.class)
+                .properties(singleNode())
+                .run("--spring.main.banner-mode=off", "--spring.main.lazy-initialization=true");
+    }
+
+    private ApplicationContextRunner node(String... properties) {
+        return empty.withBean(StateMachine.class, Application::counter)
+                .withPropertyValues(singleNode())
+                .withPropertyValues(properties);
+    }
+
+    /** A single node never dials its own member address. */
+    private String[] singleNode() {
+        return new String[] {
+            "balsa.cluster=test",
+            "balsa.node.id=1",
+            "balsa.node.data=" + directory.resolve("data"),
+            "balsa.node.members.1=127.0.0.1:7001",
+            "balsa.peers.listen=127.0.0.1:0"
+        };
+    }
+}
