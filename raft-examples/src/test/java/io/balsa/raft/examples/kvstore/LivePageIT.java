@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.examples.kvstore.PageDriver.Look;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.examples.kvstore.server.InProcessCluster;
 import io.balsa.raft.remote.live.ServerPage;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,21 @@ class LivePageIT {
 
     @TempDir
     private Path directory;
+
+    @Test
+    @DisplayName("of one server shows the logs of followers that have never led")
+    void showsFollowers() throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(directory);
+                PageDriver page =
+                        new PageDriver(cluster.startAll().clients().get(0).resolve(ServerPage.PATH))) {
+            long index = new KvClient(cluster.clients(), Duration.ofSeconds(30), KvClient.UnknownOutcome.RETRY)
+                    .put("a", new byte[1]);
+
+            String entry = ".cell.applied[data-index='" + index + "']";
+            page.awaitCount(entry, SIZE);
+            assertThat(page.all(entry)).allMatch(WebElement::isDisplayed);
+        }
+    }
 
     /**
      * Votes may be split, and then it takes longer: so the best of a few times is asked for. Times are those of the events that the

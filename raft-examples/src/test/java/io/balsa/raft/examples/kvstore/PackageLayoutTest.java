@@ -36,13 +36,22 @@ final class PackageLayoutTest {
                 "benchmarks",
                 "io.balsa.raft.benchmarks",
                 Map.of(
-                        "support", List.of(),
-                        "measure", List.of(),
-                        "load", List.of(),
-                        "report", List.of("measure"),
-                        "node", List.of("support", "measure", "load"),
-                        "cluster", List.of("support", "measure", "load", "report", "node"),
-                        "transport", List.of("support", "measure", "report")));
+                        "support",
+                        List.of(),
+                        "measure",
+                        List.of(),
+                        "load",
+                        List.of(),
+                        "report",
+                        List.of("measure"),
+                        "node",
+                        List.of("support", "measure", "load"),
+                        "database",
+                        List.of("support", "measure", "load", "report", "node"),
+                        "cluster",
+                        List.of("support", "measure", "load", "report", "node", "database"),
+                        "transport",
+                        List.of("support", "measure", "report")));
     }
 
     private static void assertLayout(String module, String base, Map<String, List<String>> allowed) throws IOException {

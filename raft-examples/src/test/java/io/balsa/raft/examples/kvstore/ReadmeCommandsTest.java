@@ -2,6 +2,7 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.examples.kvstore.http.Route;
 import io.balsa.raft.remote.admin.AdminApi;
 import java.io.IOException;
@@ -22,6 +23,7 @@ class ReadmeCommandsTest {
 
     private static final Path ROOT = Path.of("..");
     private static final String JAR = "java -jar raft-examples/target/kvstore.jar ";
+    private static final String BALSA = "java -jar raft-cli/target/balsa.jar ";
     private static final Pattern METHOD = Pattern.compile(" -X ([A-Z]+) ");
     private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:800\\d(/[^ ']*)");
 
@@ -30,18 +32,21 @@ class ReadmeCommandsTest {
             "--id", "1", "--listen", "a:1", "--http", "a:2", "--peers", "1=http://a:1,2=http://b:1", "--data", "data");
 
     @Test
-    @DisplayName("are understood by kvstore.jar")
+    @DisplayName("are understood by kvstore.jar and balsa.jar")
     void commands() throws IOException {
         List<String> commands = linesThatBeginWith(JAR);
+        commands.addAll(linesThatBeginWith(BALSA));
 
         assertThat(commands).hasSizeGreaterThan(30);
         for (String command : commands) {
-            String line = command.substring(JAR.length())
+            String line = command.replace(JAR, "")
+                    .replace(BALSA, "")
                     .replace("$PEERS", "1=http://a:1,2=http://b:1")
                     .replace("$CLUSTER", "http://a:1,http://b:1")
                     .replace("'good morning'", "morning")
                     .replace("'good night'", "night");
-            KvStoreMain.commandLine().parseArgs(whole(line).split(" +")); // throws if it is wrong
+            (command.startsWith(JAR) ? KvStoreMain.commandLine() : BalsaMain.commandLine())
+                    .parseArgs(whole(line).split(" +")); // throws if it is wrong
         }
     }
 

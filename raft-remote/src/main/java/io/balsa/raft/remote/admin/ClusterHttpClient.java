@@ -161,7 +161,8 @@ public final class ClusterHttpClient {
         throw new IOException("no data for " + timeout.toMillis() + " ms");
     }
 
-    private HttpRequest.Builder request(URI server, String path) throws ConnectException {
+    /** Every request starts here, so redirects and discovered addresses cannot expose the token either. */
+    HttpRequest.Builder request(URI server, String path) throws ConnectException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server + path));
         if (token.isPresent()) {
             if (!plaintext && !isTls(server) && !isLoopback(server)) {

@@ -140,14 +140,14 @@ public final class KvApi {
     }
 
     private Response write(Route route, Request request) throws IOException {
+        if (Set.of(Route.Kind.CAS, Route.Kind.INCREMENT, Route.Kind.BATCH).contains(route.kind())) {
+            request.require(Set.of(Right.READ)); // the reply may reveal stored values
+        }
         KvCommand command = KvRequests.command(route, request);
         URI target = request.target();
         boolean leads = node.status().isLeader();
         if (!leads && KvRequests.needsTime(command)) {
             return toLeader(new NotLeaderException(node.status().leader()), target);
-        }
-        if (Set.of(Route.Kind.CAS, Route.Kind.INCREMENT, Route.Kind.BATCH).contains(route.kind())) {
-            request.require(Set.of(Right.READ)); // the reply may reveal stored values
         }
         request.reserveForJson(expectedAnswerBytes(command)); // a write cannot be refused once it is applied
         // Only the leader's clock counts. What is forwarded happens at the time that the log has reached.

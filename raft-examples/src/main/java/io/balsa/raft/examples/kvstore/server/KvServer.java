@@ -18,6 +18,7 @@ import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.Transport;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,9 @@ public final class KvServer implements AutoCloseable {
      * @throws io.balsa.raft.transport.TransportException if the port for servers is
      */
     public static KvServer start(ServerSettings settings, Parts parts) throws CommandFailure {
+        if (!Files.exists(settings.data().resolve("identity"))) { // an existing store may no longer use these addresses
+            settings.peers().requireDialable();
+        }
         KvHttpServer http = bindHttp(settings);
         try {
             if (settings.snapshots().seed().isPresent()) {

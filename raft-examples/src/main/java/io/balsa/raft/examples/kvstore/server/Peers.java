@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore.server;
 
+import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Lists;
 import io.balsa.raft.text.Numbers;
@@ -28,7 +29,7 @@ public record Peers(SortedMap<Long, URI> addresses, SortedMap<Long, URI> overrid
 
     /** Adds overrides, written as for {@link #parse}. */
     public Peers withOverrides(String text) {
-        return new Peers(addresses, parse(text).addresses);
+        return new Peers(addresses, parse(text).requireDialable().addresses);
     }
 
     /**
@@ -55,7 +56,12 @@ public record Peers(SortedMap<Long, URI> addresses, SortedMap<Long, URI> overrid
         return new Peers(addresses);
     }
 
-    /** The node decides whether the host can be dialled: an existing store does not use its initial addresses. */
+    /** Throws IllegalArgumentException if the JDK cannot dial one of the hosts, such as a name with an underscore. */
+    Peers requireDialable() {
+        addresses.values().forEach(address -> ServerUrls.parsePeer(address.toString()));
+        return this;
+    }
+
     private static URI parseAddress(String text) {
         Endpoint address = Endpoint.parse(text);
         if (address.port() == 0) {

@@ -52,6 +52,7 @@ public final class AdminJson {
         return json;
     }
 
+    /** The {@code members} array of the status, health and membership reports. */
     public static List<Map<String, @Nullable Object>> memberList(
             List<MemberStatus> members, Membership membership, Function<NodeId, Optional<String>> clientAddresses) {
         List<Map<String, @Nullable Object>> list = new ArrayList<>();
@@ -90,6 +91,7 @@ public final class AdminJson {
         return json;
     }
 
+    /** A snapshot's position and size. */
     public static Map<String, @Nullable Object> snapshot(SnapshotInfo info) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("index", info.index());
@@ -99,6 +101,7 @@ public final class AdminJson {
         return json;
     }
 
+    /** The body of {@code GET /admin/features}. */
     public static Map<String, @Nullable Object> features(FeatureStatus status) {
         List<Map<String, Object>> members = new ArrayList<>();
         status.supported().forEach((id, supported) -> {
@@ -117,6 +120,7 @@ public final class AdminJson {
         return json;
     }
 
+    /** A pair of feature levels. */
     public static Map<String, Object> levels(Levels levels) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("library", levels.library());
@@ -130,6 +134,7 @@ public final class AdminJson {
 
     // --- what operators send; each throws IllegalArgumentException if it is something else ---
 
+    /** Reads a member to add, which is a voter by default. */
     public static NewMember readNewMember(byte[] json) {
         JsonNode body = StrictJson.object(json, Set.of("id", "address", "voter", "replace"));
         JsonNode voter = body.get("voter");
@@ -145,10 +150,12 @@ public final class AdminJson {
                 StrictJson.number(body, "replace"));
     }
 
+    /** Reads a member's new peer address. */
     public static String readAddress(byte[] json) {
         return StrictJson.text(StrictJson.object(json, Set.of("address")), "address");
     }
 
+    /** Reads a member's new priority and checks its range. */
     public static int readPriority(byte[] json) {
         long priority = StrictJson.number(StrictJson.object(json, Set.of("priority")), "priority")
                 .orElseThrow(() -> new IllegalArgumentException("the body needs 'priority', a number"));

@@ -21,6 +21,7 @@ public final class Refusals {
         return Reply.json(409, json);
     }
 
+    /** The explanation and any remedy. */
     public static String sentence(ChangeRefusal reason) {
         return switch (reason) {
             case NOT_LEADER -> "this server is not the leader";

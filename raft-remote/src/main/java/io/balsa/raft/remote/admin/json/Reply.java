@@ -8,6 +8,7 @@ public final class Reply {
 
     private Reply() {}
 
+    /** A response with this value as its JSON body. */
     public static Response json(int status, Object value) {
         return Response.of(status, "application/json", StrictJson.write(value));
     }

@@ -24,6 +24,7 @@ public final class StrictJson {
 
     private StrictJson() {}
 
+    /** The value as JSON in UTF-8. */
     public static byte[] write(Object value) {
         return MAPPER.writeValueAsBytes(value);
     }
@@ -97,12 +98,14 @@ public final class StrictJson {
         return object;
     }
 
+    /** Refuses a field that is not among these names. */
     public static void requireKnown(String name, Set<String> names) {
         if (!names.contains(name)) {
             throw new IllegalArgumentException("unknown field '" + name + "'");
         }
     }
 
+    /** A 64-bit integer field; empty if it is absent or null. */
     public static OptionalLong number(JsonNode object, String name) {
         JsonNode node = object.get(name);
         if (node == null || node.isNull()) {
@@ -114,6 +117,7 @@ public final class StrictJson {
         return OptionalLong.of(node.longValue());
     }
 
+    /** A required string field. */
     public static String text(JsonNode object, String name) {
         return Optional.ofNullable(object.get(name))
                 .filter(JsonNode::isString)

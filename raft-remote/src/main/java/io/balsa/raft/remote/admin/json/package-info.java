@@ -1,3 +1,3 @@
-/** JSON bodies of the admin API, shared by its server, its client and the command line. Not public API. */
+/** Internal: JSON bodies of the admin API, shared by its server, its client and the command line. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.remote.admin.json;

@@ -1,0 +1,215 @@
+package io.balsa.raft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@DisplayName("balsa.jar, against a service other than kvstore,")
+@Timeout(60)
+class BalsaMainTest {
+
+    private record Run(int exitCode, String out, String err) {}
+
+    @TempDir
+    private Path directory;
+
+    private CounterCluster cluster;
+
+    @BeforeEach
+    void create() {
+        cluster = new CounterCluster(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("diagnoses it from one address, replaces a dead node through a follower, and upgrades it")
+    void operates() throws Exception {
+        startThree();
+        await().untilAsserted(() -> assertThat(admin(1, "doctor").out()).startsWith("HEALTHY: all 3"));
+        assertThat(admin(1, "status").out()).contains(cluster.url(2), cluster.url(3));
+        long leader = cluster.leader().identity().node().value();
+        long follower = leader % 3 + 1;
+        long dead = follower % 3 + 1;
+        cluster.stop(dead);
+        assertThat(admin(follower, "doctor").out()).startsWith("SERVER_DOWN");
+        cluster.start(4, leader, follower);
+
+        Run stale = admin(follower, "remove", dead, "--if-index", 999);
+        Run replaced = admin(follower, "replace", dead, 4, CounterCluster.peer(4));
+
+        assertThat(stale.err()).contains("MEMBERSHIP_HAS_CHANGED");
+        assertThat(replaced.out())
+                .contains(CounterCluster.peer(4) + "  voter")
+                .doesNotContain(CounterCluster.peer(dead));
+        await().untilAsserted(() -> assertThat(admin(4, "doctor").out()).startsWith("HEALTHY: all 3"));
+        assertThat(admin(4, "upgrade", "--application", 3).err()).contains("LEVEL_NOT_SUPPORTED");
+        assertThat(admin(4, "upgrade", "--application", 2).out()).contains("application level 2");
+        assertThat(admin(follower, "transfer", 4).out()).startsWith("server 4 leads");
+    }
+
+    @Test
+    @DisplayName("backs it up and restores it with progress, overwriting nothing")
+    void restores() throws Exception {
+        cluster.start(1, 1);
+        cluster.increment();
+        Path file = directory.resolve("backup");
+
+        Run backup = admin(1, "backup", file, "--progress");
+        Run again = admin(1, "backup", file);
+        cluster.stopAll();
+        Run overStore = restore(file, 1);
+        Run restore = restore(file, 5);
+        cluster.start(5, 5);
+
+        assertThat(List.of(backup, restore)).allSatisfy(run -> {
+            assertThat(run.err()).contains("balsa: 1 of 1 MiB (100%)");
+            assertThat(run.exitCode()).isZero();
+        });
+        assertThat(again.err()).contains("already exists");
+        assertThat(overStore.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(cluster.increment()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("is refused every operation with no, wrong or insufficient credentials")
+    void needsCredentials() throws Exception {
+        cluster.start(1, 1);
+        Path file = directory.resolve("backup");
+        String peer = CounterCluster.peer(2);
+        Object[][] reads = {{"doctor"}, {"status"}, {"members"}, {"features"}};
+        Object[][] changes = {
+            {"add", 2, peer},
+            {"replace", 1, 2, peer},
+            {"remove", 1},
+            {"promote", 1},
+            {"demote", 1},
+            {"readdress", 1, peer},
+            {"prioritize", 1, 5},
+            {"transfer"},
+            {"upgrade"},
+            {"snapshot"},
+            {"backup", file}
+        };
+
+        for (Object[] command : reads) {
+            assertRefused("write", command);
+            assertThat(as("read", 1, command).err()).isEmpty();
+        }
+        for (Object[] command : changes) {
+            assertRefused("read", command);
+        }
+
+        assertThat(file).doesNotExist();
+        assertThat(cluster.leader().snapshots().latest()).isEmpty();
+    }
+
+    private void assertRefused(String insufficient, Object... command) throws IOException {
+        for (String right : List.of("", "wrong", insufficient)) {
+            Run run = as(right, 1, command);
+            assertThat(run.err())
+                    .as("%s as '%s'", command[0], right)
+                    .contains(right.equals(insufficient) ? "403" : "401", "--token-file");
+            assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("has a protected live page on which the leader shows the logs of followers that it may not poll")
+    void livePage() throws Exception {
+        startThree();
+        cluster.increment();
+        RaftStatus leader = cluster.leader().status();
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                URI.create(cluster.url(leader.identity().node().value()) + "/ui/stream?group=7"));
+        HttpClient http = HttpClient.newHttpClient();
+        assertThat(http.send(request.build(), BodyHandlers.discarding()).statusCode())
+                .isEqualTo(401);
+        request.header("Authorization", "Bearer " + CounterCluster.token("read"));
+
+        try (Stream<String> lines =
+                http.send(request.build(), BodyHandlers.ofLines()).body()) {
+            boolean shown = lines.limit(1000)
+                    .filter(line -> line.startsWith("data: "))
+                    .map(line -> StrictJson.readObject(line.substring(6).getBytes(StandardCharsets.UTF_8)))
+                    .anyMatch(node -> node.path("source").asString("").equals("raft")
+                            && node.path("last").asLong(0) >= leader.lastIndex());
+
+            assertThat(shown).isTrue();
+        }
+        await("the watch ends with its browser")
+                .until(() -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("raft-live")));
+    }
+
+    private void startThree() throws IOException {
+        for (long id = 1; id <= 3; id++) {
+            cluster.start(id, 1, 2, 3);
+        }
+    }
+
+    private Run restore(Path file, long id) {
+        return run(List.of(
+                "restore",
+                file,
+                "--data",
+                cluster.data(id),
+                "--id",
+                id,
+                "--address",
+                CounterCluster.peer(id),
+                "--progress"));
+    }
+
+    private Run admin(long server, Object... command) throws IOException {
+        return as("admin", server, command);
+    }
+
+    private Run as(String right, long server, Object... command) throws IOException {
+        List<Object> line = new ArrayList<>(List.of(command));
+        line.addAll(List.of("--cluster", cluster.url(server), "--group", CounterCluster.GROUP, "--timeout", "15s"));
+        if (!right.isEmpty()) {
+            line.add("--token-file=" + Files.writeString(directory.resolve(right), CounterCluster.token(right) + "\n"));
+        }
+        return run(line);
+    }
+
+    private static Run run(List<Object> line) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = BalsaMain.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(line.stream().map(String::valueOf).toArray(String[]::new));
+        return new Run(exitCode, out.toString(), err.toString());
+    }
+}

@@ -1,0 +1,169 @@
+package io.balsa.raft.cli;
+
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.Command;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.remote.admin.AddressBook;
+import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.admin.HealthApi;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.remote.http.Route;
+import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.live.LiveApi;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntFunction;
+
+/** A replicated counter. Each node serves it as group 7, below {@code /raft} in an HTTP server of its own. */
+final class CounterCluster implements AutoCloseable {
+
+    static final int GROUP = 7;
+
+    private record Server(RaftNode node, HttpServer http, LiveApi live) {}
+
+    private final Path directory;
+    private final LocalNetwork network = new LocalNetwork(1);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Map<Long, Server> running = new TreeMap<>();
+    private final Map<NodeId, String> addresses = new ConcurrentHashMap<>();
+
+    CounterCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    static String token(String right) {
+        return right + "-0123456789abcdef";
+    }
+
+    static String peer(long id) {
+        return "http://127.0.0.1:" + id; // a LocalNetwork never dials it
+    }
+
+    Path data(long id) {
+        return directory.resolve("data-" + id);
+    }
+
+    /** Starts a node, which joins if it is not among the members. */
+    void start(long id, long... members) throws IOException {
+        RaftNode.Builder builder = RaftNode.builder()
+                .cluster("counter")
+                .id(id)
+                .stateMachine(new Counter())
+                .applicationLevels(1, 2)
+                .storage(FileStorage.on(new NioDisk(data(id))))
+                .transport(network.transport())
+                .config(RaftConfig.builder()
+                        .electionTimeout(Duration.ofMillis(600))
+                        .heartbeatInterval(Duration.ofMillis(50))
+                        .build());
+        Arrays.stream(members).forEach(member -> builder.member(member, peer(member)));
+        RaftNode node = (Arrays.stream(members).anyMatch(member -> member == id) ? builder : builder.join()).build();
+        node.start();
+        running.put(id, serve(node));
+    }
+
+    private Server serve(RaftNode node) throws IOException {
+        IntFunction<RaftNode> nodes = group -> {
+            if (group != GROUP) {
+                throw new HttpProblem(404, "no group " + group);
+            }
+            return node;
+        };
+        AddressBook book = id -> Optional.ofNullable(addresses.get(id));
+        LiveApi live = new LiveApi(nodes, book);
+        List<Route> routes = new ArrayList<>(live.routes());
+        routes.addAll(new AdminApi(nodes, book, Optional.empty()).routes());
+        routes.addAll(new HealthApi(nodes, book, List::of).routes());
+        AccessControl.Builder access = AccessControl.builder();
+        List.of("read", "write", "admin").forEach(right -> access.token(right, token(right), Right.parse(right)));
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        http.createContext("/raft", new Router(routes, access.build(), Limits.defaults()));
+        http.setExecutor(threads);
+        http.start();
+        addresses.put(
+                node.identity().node(), "http://127.0.0.1:" + http.getAddress().getPort() + "/raft");
+        return new Server(node, http, live);
+    }
+
+    String url(long id) {
+        return addresses.get(NodeId.of(id));
+    }
+
+    RaftNode leader() {
+        return await().until(
+                        () -> running.values().stream()
+                                .map(Server::node)
+                                .filter(node -> node.status().isLeader())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    int increment() {
+        return leader().propose(new byte[1]).join().result()[0];
+    }
+
+    void stop(long id) {
+        Server server = running.remove(id);
+        server.live().close();
+        server.http().stop(0);
+        server.node().close();
+    }
+
+    void stopAll() {
+        List.copyOf(running.keySet()).forEach(this::stop);
+    }
+
+    @Override
+    public void close() {
+        stopAll();
+        threads.shutdownNow();
+        network.close();
+    }
+
+    private static final class Counter implements StateMachine {
+
+        private byte count;
+
+        @Override
+        public byte[] apply(Command command) {
+            return new byte[] {++count};
+        }
+
+        @Override
+        public Optional<SnapshotWriter> snapshot() {
+            byte captured = count;
+            return Optional.of(out -> out.write(captured));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            count = (byte) in.read();
+        }
+    }
+}

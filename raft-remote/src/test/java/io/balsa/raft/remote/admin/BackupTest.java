@@ -1,0 +1,85 @@
+package io.balsa.raft.remote.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@DisplayName("A backup")
+@Timeout(30)
+class BackupTest {
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"corrupt, checksum, 20000", "disconnected, cannot back up, 20000", "stalled, no data, 300"})
+    @DisplayName("that does not arrive intact leaves no file")
+    void leavesNoFile(String fault, String message, long timeoutMillis) throws IOException {
+        Membership members = Membership.ofVoters(List.of(Member.of(1, "one")));
+        byte[] header =
+                new ExportedSnapshot("test", new SnapshotInfo(new LogPosition(5, 2), 0, members, 10, 42)).header();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.getResponseHeaders().set("Content-Type", "application/octet-stream");
+            exchange.sendResponseHeaders(200, header.length + 10L);
+            exchange.getResponseBody().write(Arrays.copyOf(header, header.length + (fault.equals("corrupt") ? 10 : 5)));
+            exchange.getResponseBody().flush();
+            if (fault.equals("disconnected")) {
+                throw new IOException("breaks the connection");
+            }
+        });
+        server.start();
+        URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        AdminClient client = AdminClient.builder()
+                .servers(List.of(address))
+                .timeout(Duration.ofMillis(timeoutMillis))
+                .build();
+
+        try {
+            assertThatThrownBy(() -> client.backup(
+                            address, directory.resolve("backup"), ReadPolicy.LINEARIZABLE, (bytes, total) -> {}))
+                    .isInstanceOf(HttpCallException.class)
+                    .hasMessageContaining(message);
+        } finally {
+            server.stop(0);
+        }
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    @DisplayName("that a crash left staged is deleted at the next start, and nothing else is")
+    void sweepsOnlyItsOwnFiles() throws IOException {
+        Path kept = Files.writeString(directory.resolve("1.snapshot"), "the operator's");
+        Path staged =
+                Files.writeString(new Downloads(Optional.of(directory)).next().file(), "partial");
+
+        new Downloads(Optional.of(directory)).next().close();
+
+        assertThat(staged.getParent()).doesNotExist();
+        assertThat(directory.toFile().listFiles()).containsExactly(kept.toFile());
+    }
+}
