@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Application;
 import io.balsa.raft.testkit.workload.Words;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -266,7 +268,8 @@ public final class Simulation<M extends StateMachine> {
 
     /** What this seed draws, but for what the options say. */
     Plan plan(long seed) {
-        return servers.isPresent() ? Plan.of(seed, servers.getAsInt()) : Plan.of(seed);
+        Plan plan = servers.isPresent() ? Plan.of(seed, servers.getAsInt()) : Plan.basic(seed);
+        return plan.withTraits(Set.of(Trait.BATCH_APPLY)); // the others need the built-in workload
     }
 
     long firstSeed() {

@@ -44,6 +44,8 @@ public enum Counter {
     SNAPSHOTS_STALE("snapshot install rejected as stale", 50),
     /** A chunk came from the current leader, to which the receiver had acknowledged entries after the snapshot. */
     SNAPSHOTS_BEHIND_TAIL("snapshot chunk behind the acknowledged tail", 2_000),
+    /** The same, and the snapshot ended above the receiver's commit index, so only the matching entry protects the tail. */
+    SNAPSHOTS_INSIDE_TAIL("snapshot chunk inside the uncommitted, acked tail", 200),
     /** A leader went on with what the follower had of one already, from another leader or before it crashed. */
     SNAPSHOTS_RESUMED("snapshot interrupted and resumed", 50),
     /** The receiver's log ended after it. */
@@ -95,11 +97,11 @@ public enum Counter {
     /** A damaged record with synced records after it: refused, or cut off, and up to where the log was is remembered. */
     CRC_FAILURES_REFUSED("CRC failure in the middle of the log refused", 20),
     /** Damage was cut off, and a leader gave back what came after it: the server votes again. */
-    LOGS_MENDED("damaged logs mended by a leader", 20),
+    LOGS_MENDED("corrupt logs repaired by a leader", 20),
     /** The newest snapshot was damaged, and what was before the log was lost: a leader sent one, and the rest. */
-    SNAPSHOTS_MENDED("damaged snapshots mended by a leader", 5),
+    SNAPSHOTS_MENDED("corrupt snapshots repaired by a leader", 5),
     /** A server came back once more before a leader had given back all. */
-    MENDING_INTERRUPTED("restarts while being mended", 5),
+    MENDING_INTERRUPTED("restarts during a repair", 5),
 
     /** Lost by chance or stopped by a cut link. */
     MESSAGES_DROPPED("messages dropped", 100_000),
@@ -167,6 +169,40 @@ public enum Counter {
     /** A rolling upgrade ended with all nodes at the new levels. */
     LEVELS_ACTIVATED("feature levels activated", 50),
 
+    /** A durable state machine continued from its own position. */
+    DATABASES_RESUMED("databases resumed at startup", 500),
+    /** It was beyond a corrupt log, and waited until the repaired log confirmed it. */
+    DATABASES_HELD("databases resumed after a log repair", 10),
+    /** A crash lost committed transactions, independently of the log. */
+    DATABASE_TAILS_LOST("databases that lost transactions", 300),
+    /** It was another store's, ahead of the log or in conflict with it, and stayed unchanged. */
+    DATABASES_REFUSED("mismatched databases refused", 50),
+    /** A divergence survived restarts, and a rebuild removed it. */
+    DATABASES_QUARANTINED("diverged databases rebuilt", 20),
+    /** Entries were applied and not committed. */
+    CRASHES_IN_TRANSACTION("crash in a database transaction", 50),
+    /** The database still had its old data and records. */
+    CRASHES_BEFORE_RESTORE("crash in a restore: nothing changed yet", 50),
+    /** It had the old data and no records. */
+    CRASHES_WITHOUT_RECORDS("crash in a restore: records dropped", 50),
+    /** It had the new data, but not the new records. */
+    CRASHES_WITH_RESTORED_DATA("crash in a restore: data replaced", 50),
+    /** It had both, and the node had not continued yet. */
+    CRASHES_AFTER_RESTORE("crash in a restore: records committed", 50),
+    /** One call applied several commands. */
+    BATCHES_APPLIED("batches applied", 1_000),
+    /** A state machine produced the files of a snapshot. */
+    FILE_SETS_CAPTURED("file sets captured", 1_000),
+    /** A state machine read them. */
+    FILE_SETS_RESTORED("file sets restored", 200),
+    /** A restore hard-linked a stored file. */
+    FILES_LINKED("snapshot files restored by link", 200),
+    /** A receiver moved past content that it already had. */
+    FILES_SKIPPED("snapshot transfers that skipped files", 30),
+    /** The proposer's own node refused a command. */
+    INVALID_REFUSED("invalid commands refused locally", 1_000),
+    /** The leader refused a command that a follower had accepted. */
+    INVALID_FORWARDED("invalid commands refused after forwarding", 100),
     /** One in each seed. */
     LIVENESS_RUN("liveness phases run", Counter.SEEDS),
     /** Those in which no progress was possible: fewer than one in a hundred seeds. */

@@ -62,6 +62,7 @@ final class SnapshotCounts {
                 && piece.term() == server.acknowledgedTerm
                 && piece.snapshot().index() < server.acknowledgedIndex) {
             coverage.count(Counter.SNAPSHOTS_BEHIND_TAIL);
+            coverage.count(Counter.SNAPSHOTS_INSIDE_TAIL, piece.snapshot().index() > core.commitIndex() ? 1 : 0);
         }
     }
 

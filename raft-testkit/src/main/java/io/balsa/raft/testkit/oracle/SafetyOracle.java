@@ -14,6 +14,7 @@ import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.util.ArrayList;
@@ -344,6 +345,27 @@ public final class SafetyOracle {
     /** A state machine was restored from a snapshot, at the start or because it was installed. */
     public void onRestored(NodeId id, SnapshotInfo snapshot) {
         living(id, "is restored").snapshots.onRestored(snapshot);
+    }
+
+    /** A durable state machine continues after this position, which the server's log must confirm (P3). */
+    public void onResumed(NodeId id, LogPosition last) {
+        ServerView view = living(id, "resumes");
+        long index = last.index();
+        if (index > canon.size() || canon.termAt(index) != last.term() || !view.log.hasCommitted(index)) {
+            throw new Violation("P3", id + " resumes after " + last + ", which its log does not confirm");
+        }
+        view.applied = index;
+        view.commitIndex = Math.max(view.commitIndex, index);
+    }
+
+    /** A durable state machine is about to commit what it has applied, which must be durable in the server's log (P1). */
+    public void onTransaction(NodeId id) {
+        ServerView view = living(id, "commits a transaction");
+        if (view.applied > view.store().covered()
+                && !view.store().isWritten(view.applied, canon.hashAt(view.applied))) {
+            throw new Violation(
+                    "P1", id + " commits entry " + view.applied + " to its database before its log has synced it");
+        }
     }
 
     /** A read was served by a lease, at this index: the lease was looked at again after the state machine was read. */

@@ -28,9 +28,9 @@ import java.util.TreeSet;
  * @param weather of the network, while the chaos lasts
  * @param tempo how fast things follow one another
  * @param driftPpm by how many millionths the clock of a server is too fast or too slow at most
- * @param segmentBytes how large the segments of the log are
+ * @param sizes of the stored files
  * @param upkeep what an operator does, and the servers that wait to be added
- * @param paddingBytes how many bytes of a snapshot of registers mean nothing, so that it takes many pieces
+ * @param traits the optional features in use
  */
 public record Plan(
         long seed,
@@ -40,9 +40,17 @@ public record Plan(
         Weather weather,
         Tempo tempo,
         int driftPpm,
-        int segmentBytes,
+        Sizes sizes,
         Upkeep upkeep,
-        int paddingBytes) {
+        Set<Trait> traits) {
+
+    /**
+     * The sizes of stored files.
+     *
+     * @param segmentBytes of a log segment
+     * @param paddingBytes added to each snapshot of registers, so that it takes many chunks
+     */
+    public record Sizes(int segmentBytes, int paddingBytes) {}
 
     /** What a node may use on a large heap, whatever heap this process has. */
     public static final long MEMORY_BUDGET = 336L << 20;
@@ -54,13 +62,49 @@ public record Plan(
     /** Keeps the faults in their order, whatever set they come in: strikes are drawn from it. */
     public Plan {
         faults = Collections.unmodifiableSet(new TreeSet<>(faults));
+        traits = Collections.unmodifiableSet(new TreeSet<>(traits));
     }
 
     /** The options that this seed draws. */
     public static Plan of(long seed) {
+        return draw(seed, traits(seed));
+    }
+
+    /** The options that this seed draws, without any trait. */
+    public static Plan basic(long seed) {
+        return draw(seed, Set.of());
+    }
+
+    private static Plan draw(long seed, Set<Trait> traits) {
         Plan plan = any(seed);
         Draws profile = Draws.stream(seed, "profile");
-        return profile.chance(0.08) ? plan.hunted() : profile.chance(0.06) ? plan.gentle() : plan;
+        return profile.chance(0.08)
+                ? plan.hunted()
+                : profile.chance(0.06) ? plan.gentle() : plan.withTraits(traits).forDatabases();
+    }
+
+    /** Makes sessions and log repairs common where there is a database, because recovery is hardest with them. */
+    private Plan forDatabases() {
+        if (!has(Trait.DURABLE)) {
+            return this;
+        }
+        Draws draws = Draws.stream(seed, "databases");
+        Set<Fault> more = new TreeSet<>(faults);
+        more.add(draws.nextBoolean() ? Fault.BIT_ROT : Fault.CRASH);
+        return with(more).with(draws.nextBoolean() ? tempo.withSessions(50) : tempo);
+    }
+
+    private static Set<Trait> traits(long seed) {
+        Draws draws = Draws.stream(seed, "seed kind");
+        Set<Trait> traits = EnumSet.noneOf(Trait.class);
+        if (draws.chance(0.2)) {
+            for (Trait trait : Trait.values()) {
+                if (draws.chance(trait == Trait.DURABLE ? 0.75 : 0.5)) {
+                    traits.add(trait);
+                }
+            }
+        }
+        return traits;
     }
 
     /** The same, but for what a cluster must bear without standing still: few messages are lost, and few servers are down. */
@@ -102,9 +146,9 @@ public record Plan(
                 slow,
                 longer,
                 driftPpm,
-                segmentBytes,
+                new Sizes(sizes.segmentBytes, 0),
                 Upkeep.NONE,
-                0);
+                Set.of());
     }
 
     private static Plan any(long seed) {
@@ -137,7 +181,16 @@ public record Plan(
                 .divergenceInterval(beside.chance(0.2) ? 0 : (int) beside.logUniform(4, 200));
         int padding = more.chance(0.3) ? 0 : (int) more.logUniform(1 << 10, 16 << 10);
         return new Plan(
-                seed, founding, config.build(), faults, weather, tempo, driftPpm, segmentBytes, upkeep, padding);
+                seed,
+                founding,
+                config.build(),
+                faults,
+                weather,
+                tempo,
+                driftPpm,
+                new Sizes(segmentBytes, padding),
+                upkeep,
+                Set.of());
     }
 
     /** By how much two clocks may differ of which each is off by so many millionths: little more than they do. */
@@ -171,35 +224,45 @@ public record Plan(
         return new Upkeep(spares, acts, options.logUniform(SECOND / 4, 3 * SECOND));
     }
 
-    /** The options that this seed draws, but for the servers, of which there are so many, all voters, and no spare ones. */
+    /** The {@link #basic} plan with this many voters, and no learners or spare servers. */
     public static Plan of(long seed, int servers) {
-        Plan plan = of(seed);
+        Plan plan = basic(seed);
         return plan.with(members(servers, 0)).with(new Upkeep(0, plan.upkeep.acts(), plan.upkeep.errandNanos()));
     }
 
     /** The same with other servers. */
     public Plan with(Membership servers) {
-        return new Plan(seed, servers, config, faults, weather, tempo, driftPpm, segmentBytes, upkeep, paddingBytes);
+        return new Plan(seed, servers, config, faults, weather, tempo, driftPpm, sizes, upkeep, traits);
     }
 
     /** The same with other faults. */
     public Plan with(Set<Fault> others) {
-        return new Plan(seed, founding, config, others, weather, tempo, driftPpm, segmentBytes, upkeep, paddingBytes);
+        return new Plan(seed, founding, config, others, weather, tempo, driftPpm, sizes, upkeep, traits);
     }
 
     /** The same in other weather. */
     public Plan with(Weather other) {
-        return new Plan(seed, founding, config, faults, other, tempo, driftPpm, segmentBytes, upkeep, paddingBytes);
+        return new Plan(seed, founding, config, faults, other, tempo, driftPpm, sizes, upkeep, traits);
     }
 
     /** The same at another pace. */
     public Plan with(Tempo other) {
-        return new Plan(seed, founding, config, faults, weather, other, driftPpm, segmentBytes, upkeep, paddingBytes);
+        return new Plan(seed, founding, config, faults, weather, other, driftPpm, sizes, upkeep, traits);
     }
 
     /** The same with another operator. */
     public Plan with(Upkeep other) {
-        return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, segmentBytes, other, paddingBytes);
+        return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, other, traits);
+    }
+
+    /** The same with other traits. */
+    public Plan withTraits(Set<Trait> others) {
+        return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, upkeep, others);
+    }
+
+    /** Whether the run uses this feature. */
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
     }
 
     /** How many servers there are, members or not. */
@@ -316,7 +379,7 @@ public record Plan(
 
     @Override
     public String toString() {
-        return "%d voters%s, preVote %s, checkQuorum %s%s, batches of %d B and %d in flight, segments of %d B; %s, with %d B of padding; %s; faults %s; network: %s; chaos of %d s, a fault every %.1f s%s, %d %% of the commands in sessions; clocks off by %d ppm"
+        return "%d voters%s, preVote %s, checkQuorum %s%s, batches of %d B and %d in flight, segments of %d B; %s, with %d B of padding; %s; faults %s; network: %s; chaos of %d s, a fault every %.1f s%s, %d %% of the commands in sessions; clocks off by %d ppm%s"
                 .formatted(
                         founding.voters().size(),
                         founding.learners().isEmpty() ? "" : " and a learner",
@@ -325,9 +388,9 @@ public record Plan(
                         config.leaseReads() ? ", leases with clocks up to " + config.maxClockDrift() + " apart" : "",
                         config.maxBatchBytes(),
                         config.pipelining().maxMessages(),
-                        segmentBytes,
+                        sizes.segmentBytes,
                         words(config),
-                        paddingBytes,
+                        sizes.paddingBytes,
                         upkeep,
                         faults,
                         weather,
@@ -335,7 +398,8 @@ public record Plan(
                         tempo.strikeNanos() / 1e9,
                         tempo.quietTail() ? ", with a quiet tail" : "",
                         tempo.sessionPercent(),
-                        driftPpm);
+                        driftPpm,
+                        traits.isEmpty() ? "" : "; " + traits);
     }
 
     private static String words(RaftConfig config) {

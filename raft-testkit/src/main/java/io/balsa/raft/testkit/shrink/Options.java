@@ -8,6 +8,7 @@ import io.balsa.raft.testkit.plan.Act;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Tempo;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.plan.Upkeep;
 import io.balsa.raft.testkit.plan.Weather;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class Options {
         values.put("segmentBytes", Integer.toString(64 << 10));
         putUpkeep(values, Upkeep.NONE);
         values.put("padding", "0");
+        values.put("traits", NONE);
         return new Options(values);
     }
 
@@ -57,9 +59,10 @@ final class Options {
         putWeather(values, plan.weather());
         putTempo(values, plan.tempo());
         values.put("clocks.driftPpm", Integer.toString(plan.driftPpm()));
-        values.put("segmentBytes", Integer.toString(plan.segmentBytes()));
+        values.put("segmentBytes", Integer.toString(plan.sizes().segmentBytes()));
         putUpkeep(values, plan.upkeep());
-        values.put("padding", Integer.toString(plan.paddingBytes()));
+        values.put("padding", Integer.toString(plan.sizes().paddingBytes()));
+        values.put("traits", names(plan.traits()));
         return options;
     }
 
@@ -162,6 +165,8 @@ final class Options {
             var unused = faults();
         } else if (key.equals("acts")) {
             var unused = acts();
+        } else if (key.equals("traits")) {
+            var unused = named(key, Trait.class);
         } else if (isFlag && !List.of("true", "false").contains(value)) {
             throw new IllegalArgumentException("'" + value + "' is neither true nor false");
         } else if (!isFlag) {
@@ -192,9 +197,9 @@ final class Options {
                 weather(),
                 tempo(),
                 integer("clocks.driftPpm"),
-                integer("segmentBytes"),
+                new Plan.Sizes(integer("segmentBytes"), integer("padding")),
                 new Upkeep(integer("spares"), acts(), nanos("errandEach")),
-                integer("padding"));
+                named("traits", Trait.class));
     }
 
     private RaftConfig config() {

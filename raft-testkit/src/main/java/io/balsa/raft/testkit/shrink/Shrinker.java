@@ -44,7 +44,15 @@ public final class Shrinker {
     private static final long LEAST_CHAOS_NANOS = 100_000_000L;
 
     private static final List<String> SIMPLER = List.of(
-            "preVote", "checkQuorum", "quietTail", "stability", "clocks.driftPpm", "segmentBytes", "padding", "spares");
+            "preVote",
+            "checkQuorum",
+            "quietTail",
+            "stability",
+            "clocks.driftPpm",
+            "segmentBytes",
+            "padding",
+            "spares",
+            "traits");
 
     private final Function<Plan, Workload> workloads;
     private final int maxRuns;

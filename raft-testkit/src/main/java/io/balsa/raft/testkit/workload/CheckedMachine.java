@@ -1,12 +1,16 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** A user's state machine, in one life of a server. Whatever it does, the node goes on; the run ends because of it. */
@@ -37,6 +41,7 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
     private final M machine;
     private final Judge<M> judge;
     private final Resources resources;
+    private final boolean batches;
     private boolean restored;
     private long lastIndex;
     private byte[] lastResult = new byte[0];
@@ -48,6 +53,9 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
         this.machine = machine;
         this.judge = judge;
         this.resources = resources;
+        batches = Arrays.stream(machine.getClass().getMethods())
+                .anyMatch(method ->
+                        method.getName().equals("applyAll") && method.getDeclaringClass() != StateMachine.class);
     }
 
     M machine() {
@@ -70,7 +78,41 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
 
     @Override
     public byte[] apply(Command command) {
-        Reply reply = Reply.of(machine, command);
+        return check(command, Reply.of(machine, command));
+    }
+
+    /** Without an override, commands are checked one by one, which attributes a failure to the right one. */
+    @Override
+    public List<byte[]> applyAll(List<Command> commands) {
+        if (!batches) {
+            return StateMachine.super.applyAll(commands);
+        }
+        List<byte[]> results = new ArrayList<>();
+        for (Reply reply : Reply.ofAll(machine, commands)) {
+            results.add(check(commands.get(results.size()), reply));
+        }
+        return results;
+    }
+
+    @Override
+    public void levelChanged(int from, int to) {
+        machine.levelChanged(from, to);
+        Transactions.commit(machine);
+    }
+
+    /** Whether a node would append this command. */
+    boolean accepts(byte[] command) {
+        try {
+            if (machine instanceof CommandValidator validator) {
+                validator.validate(ByteBuffer.wrap(command).asReadOnlyBuffer());
+            }
+            return true;
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+            return false;
+        }
+    }
+
+    private byte[] check(Command command, Reply reply) {
         if (!Arrays.equals(lastResult, copyOfLastResult)) {
             judge.onChangedResult(this);
         }
@@ -129,6 +171,7 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
         restored = true;
         try {
             machine.restore(in);
+            Transactions.commitRestore(machine);
         } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
             judge.onFailure(this, "restore(...)", e);
             return;

@@ -33,6 +33,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private record Held(String who, long index, Object state, boolean restored) {}
 
+    private static final int MAX_DRAWS = 1_000;
+
     private final Application<M> application;
     private final int maxCommandBytes;
     private final Optional<BiConsumer<String, String>> reader;
@@ -202,8 +204,21 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return command.clone();
     }
 
+    private byte[] drawValid(Call call) {
+        for (int i = 0; i < MAX_DRAWS; i++) {
+            byte[] command = draw(call.chance());
+            if (checked(call.machine()).accepts(command)) {
+                return command;
+            }
+        }
+        throw UserFault.of(
+                Kind.OPTION,
+                "the state machine's validator refused " + MAX_DRAWS
+                        + " commands in a row: supply valid ones with .commands(...)");
+    }
+
     private void propose(Call call) {
-        byte[] command = draw(call.chance());
+        byte[] command = drawValid(call);
         long begun = ledger.propose(command);
         var unused = call.node()
                 .propose(command.clone())

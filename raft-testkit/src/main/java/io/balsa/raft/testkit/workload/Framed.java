@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /** Snapshots of a state machine with the index of the last command before them, so that who restores one knows it. */
-final class Framed {
+public final class Framed {
 
     private Framed() {}
 
@@ -20,7 +20,7 @@ final class Framed {
     }
 
     /** The index; what follows in the stream is the state machine's. */
-    static long index(InputStream in) throws IOException {
+    public static long index(InputStream in) throws IOException {
         return new DataInputStream(in).readLong();
     }
 

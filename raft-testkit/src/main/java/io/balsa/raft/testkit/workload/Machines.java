@@ -47,6 +47,12 @@ final class Machines<M extends StateMachine> {
         if (machine instanceof AutoCloseable closeable) {
             resources.add(closeable);
         }
+        try {
+            Transactions.open(machine);
+        } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+            throw UserFault.of(Kind.SUPPLIER, "opening a state machine threw " + e)
+                    .because(e);
+        }
         return machine;
     }
 

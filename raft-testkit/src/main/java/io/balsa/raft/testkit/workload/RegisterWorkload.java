@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Clients that write, swap, delete and read a few registers. No value is ever written twice. */
 public final class RegisterWorkload implements Workload {
 
+    /** A register that these clients never use, and the history leaves out. */
+    public static final String UNUSED_KEY = "unused";
+
     private static final int KEYS = 4;
     private static final double THROWING_QUERIES = 0.25;
     private static final int LARGE = 900; // bytes
@@ -67,7 +70,7 @@ public final class RegisterWorkload implements Workload {
     public RegisterWorkload(Plan plan) {
         searched = Draws.stream(plan.seed(), "history").nextInt(SEARCHED_SEEDS) == 0;
         leases = plan.config().leaseReads();
-        paddingBytes = plan.paddingBytes();
+        paddingBytes = plan.sizes().paddingBytes();
         sessionPercent = plan.tempo().sessionPercent();
         largeShare = plan.config().maxBatchBytes() < 4 * LARGE ? 0.5 : 0.05;
     }
@@ -94,6 +97,9 @@ public final class RegisterWorkload implements Workload {
 
     private void onFirstApplied(Registers registers, Command command) {
         String key = Words.wordOf(command.data(), 1);
+        if (key.equals(UNUSED_KEY)) {
+            return;
+        }
         sessions.onApplied(command);
         history.applied(command, outputOf(registers, command), clock.getAsLong());
         written.computeIfAbsent(key, absent -> new ArrayList<>()).add(new Written(command.index(), registers.get(key)));

@@ -3,6 +3,8 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +25,31 @@ final class Reply {
     static Reply of(StateMachine machine, Command command) {
         try {
             byte[] result = machine.apply(command);
-            return result == null ? new Reply(new byte[0], "returned null", null) : new Reply(result, "", null);
+            Transactions.commit(machine);
+            return returning(result);
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             return new Reply(new byte[0], "threw " + e, e);
         }
+    }
+
+    /** Applies a batch. If it fails, so does each of its commands. */
+    static List<Reply> ofAll(StateMachine machine, List<Command> commands) {
+        Reply failure;
+        try {
+            List<byte[]> results = machine.applyAll(commands);
+            Transactions.commit(machine);
+            if (results != null && results.size() == commands.size()) {
+                return results.stream().map(Reply::returning).toList();
+            }
+            failure = new Reply(new byte[0], "did not return one result per command from applyAll", null);
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+            failure = new Reply(new byte[0], "threw " + e + " from applyAll", e);
+        }
+        return Collections.nCopies(commands.size(), failure);
+    }
+
+    private static Reply returning(byte @Nullable [] result) {
+        return result == null ? new Reply(new byte[0], "returned null", null) : new Reply(result, "", null);
     }
 
     boolean isResult() {

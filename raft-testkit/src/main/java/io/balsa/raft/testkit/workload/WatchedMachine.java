@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** A state machine whose answers are taken down. */
+/** Records the results of a state machine. It splits batches, because the listener needs the state after each command. */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
     /** Is told of a command that no state machine has applied before. */
@@ -56,6 +56,11 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
             listener.onFirstApplied(machine, command);
         }
         return result;
+    }
+
+    @Override
+    public void levelChanged(int from, int to) {
+        machine.levelChanged(from, to);
     }
 
     @Override

@@ -225,6 +225,9 @@ final class Caretaker {
             again.clear(server.number());
             server.troubles().cutPowerAfter(1 + draws.nextInt(30)); // while it recovers, perhaps
         }
+        if (!calm) {
+            server.database().injectFaults();
+        }
         Optional<SimulatedServer.Refusal> refusal = server.start();
         if (refusal.isPresent() && refusal.get().inTrouble()) {
             world.tell(server, () -> "cannot start: " + refusal.get().reason());

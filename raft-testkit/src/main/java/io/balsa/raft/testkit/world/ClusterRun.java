@@ -10,6 +10,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Decisions;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Answers;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
@@ -90,9 +91,10 @@ public final class ClusterRun {
         counters = new CoverageWatch(plan.founding(), plan.config(), plan.size());
         coverage = counters.coverage();
         roster = new Roster(plan.founding());
-        RunWatch watch = new RunWatch(world, oracle, counters, roster, plan.size());
+        RunWatch watch = new RunWatch(world, oracle, counters, roster, plan);
         network = new SimulatedNetwork(world, decisions, plan.weather(), plan.size(), watch);
-        SimulatedServer.Setup setup = new SimulatedServer.Setup(world, network, watch, plan, workload, this::meanwhile);
+        SimulatedServer.Setup setup =
+                new SimulatedServer.Setup(world, network, watch, plan, workload, coverage, this::meanwhile);
         for (int number = 1; number <= plan.size(); number++) {
             servers.add(new SimulatedServer(setup, number));
         }
@@ -164,6 +166,8 @@ public final class ClusterRun {
             new HistoryScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
         } else if (draws.chance(0.06)) {
             new UpgradeScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+        } else if (plan.has(Trait.DURABLE) && draws.chance(0.4)) {
+            new DatabaseScenario(new LifecycleCluster(plan.seed(), trace), draws, coverage).run();
         }
     }
 
@@ -183,6 +187,9 @@ public final class ClusterRun {
         clients.forEach(SimulatedClient::start);
         nemesis.begin(decisions.strikes());
         operator.begin(decisions.errands());
+        if (plan.has(Trait.VALIDATOR)) {
+            new InvalidCommands(this).start();
+        }
         long end = plan.tempo().chaosNanos();
         if (plan.tempo().quietTail()) {
             pass(end * 2 / 3);

@@ -11,6 +11,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Real nodes on virtual time whose disks and supported levels a scenario swaps freely. Unlike {@link ClusterRun} it does not assume
@@ -47,6 +49,9 @@ final class LifecycleCluster {
 
     static final long MILLISECOND = 1_000_000L;
     static final long SECOND = 1_000 * MILLISECOND;
+
+    /** The only command with a result: the length of the journal. */
+    static final String COUNT = "count";
 
     private static final int NODES = 4;
     private static final long PATIENCE_NANOS = 120 * SECOND;
@@ -66,7 +71,7 @@ final class LifecycleCluster {
     private final Draws draws;
     private final World world;
     private final SimulatedNetwork network;
-    private final RaftConfig config;
+    private final RaftConfig.Builder config;
     private final SortedMap<Integer, Instance> running = new TreeMap<>();
 
     LifecycleCluster(long seed, Optional<Story> story) {
@@ -84,8 +89,20 @@ final class LifecycleCluster {
                 .snapshots(SnapshotConfig.builder()
                         .everyEntries(draws.nextInt(2) * 3L)
                         .trailingEntries(0)
-                        .build())
-                .build();
+                        .build());
+    }
+
+    World world() {
+        return world;
+    }
+
+    SimulatedNetwork network() {
+        return network;
+    }
+
+    /** The settings of the nodes that start from now on. */
+    RaftConfig.Builder config() {
+        return config;
     }
 
     /** An empty store. Its node joins unless it is among the initial members. */
@@ -101,6 +118,11 @@ final class LifecycleCluster {
 
     /** Starts a node on this store, after killing any that runs under its id. */
     void start(Store store, SupportedLevels levels) {
+        start(store, levels, UnaryOperator.identity(), NodeParts.Options.DEFAULT);
+    }
+
+    /** The same, with a wrapper around the journal's state machine. */
+    void start(Store store, SupportedLevels levels, UnaryOperator<StateMachine> wrapper, NodeParts.Options options) {
         kill(store.id);
         world.tell("operator", () -> "starts node " + store.id + " with " + levels);
         List<String> journal = new ArrayList<>();
@@ -113,11 +135,13 @@ final class LifecycleCluster {
                 "simulated",
                 NodeId.of(store.id),
                 store.initial,
-                new Journal(journal),
+                wrapper.apply(new Journal(journal)),
                 storage,
                 network.transport(),
-                config,
-                Runnable::run);
+                config.build(),
+                Runnable::run,
+                new EventEmitter(NodeId.of(store.id)),
+                options);
         NodeRuntime node =
                 new NodeRuntime(parts, new Seams(world::nowNanos, new Draws(draws.nextLong()), agents), levels);
         node.start();
@@ -213,7 +237,7 @@ final class LifecycleCluster {
         @Override
         public byte[] apply(Command command) {
             lines.add(new String(command.data(), StandardCharsets.UTF_8));
-            return new byte[0];
+            return lines.get(lines.size() - 1).equals(COUNT) ? new byte[] {(byte) lines.size()} : new byte[0];
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
@@ -8,6 +10,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Strike;
+import io.balsa.raft.testkit.plan.Trait;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -27,6 +30,7 @@ final class Nemesis {
     private final Caretaker caretaker;
     private final Partitions partitions;
     private final LateSnapshots lateSnapshots;
+    private final SnapshotsInsideTail insideTail;
     private final Draws draws;
     private final Draws leasePauses;
     private Optional<FigureEight> figureEight = Optional.empty();
@@ -47,6 +51,7 @@ final class Nemesis {
         partitions = new Partitions(world, network, servers);
         lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
         leasePauses = Draws.stream(plan.seed(), "lease pauses");
+        insideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
     }
 
     /** Who takes servers down and brings them back. */
@@ -237,6 +242,13 @@ final class Nemesis {
         if (!ended && (plan.weather().duplication() > 0 || plan.weather().staleness() > 0)) {
             lateSnapshots.onSent(message);
         }
+        if (!ended && message instanceof AppendEntriesAccepted reply && plan.has(Trait.LATE_SNAPSHOTS)) {
+            insideTail.onAcknowledged(server(reply.from()), server(reply.to()), reply);
+        }
+    }
+
+    private SimulatedServer server(NodeId id) {
+        return servers.get((int) id.value() - 1);
     }
 
     /** Sometimes pauses a leader after its core admitted a lease read and before the query runs. */

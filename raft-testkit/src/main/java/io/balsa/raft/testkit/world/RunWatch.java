@@ -9,17 +9,26 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.Recovery;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.oracle.FullReplay;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the server and message events of a run to the oracles, counters and trace. */
@@ -33,10 +42,15 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     private final Telling telling;
     private final Mends mends;
     private final Roster roster;
+    private final Optional<FullReplay> replay;
+    private final Plan plan;
     private @Nullable Nemesis nemesis;
     private @Nullable Operator operator;
 
-    RunWatch(World world, SafetyOracle oracle, CoverageWatch counters, Roster roster, int servers) {
+    RunWatch(World world, SafetyOracle oracle, CoverageWatch counters, Roster roster, Plan plan) {
+        int servers = plan.size();
+        replay = plan.has(Trait.DURABLE) ? Optional.of(new FullReplay(plan.config())) : Optional.empty();
+        this.plan = plan;
         this.roster = roster;
         this.world = world;
         this.oracle = oracle;
@@ -77,6 +91,15 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     public void onRecovered(SimulatedServer server, Recovery recovery) {
         counters.onRecovered(recovery.cutBytes(), recovery.slotLost());
         mends.onRecovered(server.id(), recovery);
+        boolean rots = plan.faults().contains(Fault.BIT_ROT);
+        if (plan.has(Trait.FILE_SNAPSHOTS)
+                && !rots
+                && !recovery.snapshots().damaged().isEmpty()) {
+            throw new Violation(
+                    "P5",
+                    server + " published an incomplete file set: "
+                            + recovery.snapshots().damaged());
+        }
     }
 
     @Override
@@ -150,6 +173,33 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     }
 
     @Override
+    public void onResumed(SimulatedServer server, LogPosition last) {
+        world.note(last.index());
+        world.tell(server, () -> "resumes its database after " + last);
+        oracle.onResumed(server.id(), last);
+        coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
+    }
+
+    @Override
+    public void onTransaction(SimulatedServer server) {
+        oracle.onTransaction(server.id());
+    }
+
+    @Override
+    public void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex) {
+        replay.orElseThrow().check(server.id(), records, dataIndex);
+    }
+
+    @Override
+    public void onApplying(EntryRun run, long first, long last) {
+        if (replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+            for (long index = first; index <= last; index++) {
+                replay.get().onApplied(run, index, new byte[0]);
+            }
+        }
+    }
+
+    @Override
     public void onStep(SimulatedServer server, RaftCore core, Input input) {
         oracle.onStep(server.id(), core, input);
         counters.onStep(server.id(), core, input);
@@ -163,6 +213,9 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
         }
         roster.onReady(server.id(), core, ready);
         oracle.onReady(server.id(), core, ready);
+        if (plan.has(Trait.VALIDATOR)) {
+            InvalidCommands.checkAppended(server, ready);
+        }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
                 oracle.fullCheck();
@@ -193,6 +246,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
         world.note(index);
         oracle.onApplied(server.id(), run, index, result);
         counters.onApplied(run, index, result);
+        replay.ifPresent(full -> full.onApplied(run, index, result));
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.SimulatedDisk.Operation;
 import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The troubles of a server's disk: what is armed happens once, to the next operation it fits. */
 final class ServerDisk implements SimulatedDisk.Faults {
@@ -19,6 +21,10 @@ final class ServerDisk implements SimulatedDisk.Faults {
     private boolean betweenWrites;
     private boolean powerless;
     private boolean hit;
+    private boolean suspended;
+    private int publicationsToCut; // 0: none is interrupted
+    private boolean renamedSnapshot;
+    private SimulatedDatabase.@Nullable Step cutStep;
     private boolean syncHasFailed;
 
     ServerDisk(Draws draws) {
@@ -60,8 +66,30 @@ final class ServerDisk implements SimulatedDisk.Faults {
         cutsInLog = true;
     }
 
+    /** The power goes in the directory sync that publishes the nth snapshot from now. */
+    void cutPowerInPublication(int nth) {
+        publicationsToCut = nth;
+    }
+
+    /** The power goes when the database reaches this step. */
+    void cutPowerAt(SimulatedDatabase.Step step) {
+        cutStep = step;
+    }
+
+    /** The database is at this step. Returns whether the next operation therefore cuts the power. */
+    boolean reaches(SimulatedDatabase.Step step) {
+        if (step != cutStep) {
+            return false;
+        }
+        cutStep = null;
+        operationsToCut = 1;
+        return true;
+    }
+
     /** Nothing is going to happen to it; what has happened stays. */
     void calm() {
+        publicationsToCut = 0;
+        cutStep = null;
         syncFails = false;
         operationsToError = 0;
         operationsToCut = 0;
@@ -99,9 +127,25 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return syncHasFailed;
     }
 
+    /** Runs an access that is not the node's, so that it uses up no armed fault. */
+    <T> T withoutFaults(Supplier<T> access) {
+        boolean before = suspended;
+        suspended = true;
+        try {
+            return access.get();
+        } finally {
+            suspended = before;
+        }
+    }
+
     @Override
     public void before(Operation operation, String file) throws IOException {
-        if ((operationsToCut > 0 && --operationsToCut == 0) || cutsAtWrite(operation, file)) {
+        if (suspended) {
+            return;
+        }
+        if ((operationsToCut > 0 && --operationsToCut == 0)
+                || cutsAtWrite(operation, file)
+                || cutsPublication(operation, file)) {
             powerless = true;
             betweenWrites = wroteHardState && isOfLog(file);
             throw new SimulatedDisk.PowerCut(draws.nextDouble());
@@ -115,6 +159,12 @@ final class ServerDisk implements SimulatedDisk.Faults {
         if (operationsToError > 0 && --operationsToError == 0) {
             fail("Input/output error, " + operation + " " + file);
         }
+    }
+
+    private boolean cutsPublication(Operation operation, String file) {
+        boolean publishes = renamedSnapshot && operation == Operation.SYNC_DIRECTORY;
+        renamedSnapshot = operation == Operation.RENAME && file.startsWith("snapshot");
+        return publishes && publicationsToCut > 0 && --publicationsToCut == 0;
     }
 
     private boolean cutsAtWrite(Operation operation, String file) {

@@ -6,6 +6,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 
 /** Forwards one node's probe calls to the {@link ServerWatcher}. */
@@ -40,17 +41,34 @@ final class ServerProbe implements Probe {
     }
 
     @Override
+    public void onResumed(LogPosition last) {
+        watcher.onResumed(server, last);
+    }
+
+    @Override
+    public void onApplying(EntryRun run, long firstIndex, long lastIndex) {
+        watcher.onApplying(run, firstIndex, lastIndex);
+    }
+
+    @Override
+    public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
+        server.database().beforeCompletingFutures();
+    }
+
+    @Override
     public void onApplied(EntryRun run, long index, byte[] result) {
         watcher.onApplied(server, run, index, result);
     }
 
     @Override
     public void onSnapshotTaken(SnapshotInfo snapshot) {
+        server.onSnapshotPublished(snapshot);
         watcher.onSnapshotTaken(server, snapshot);
     }
 
     @Override
     public void onSnapshotReceived(SnapshotInfo snapshot) {
+        server.onSnapshotPublished(snapshot);
         watcher.onSnapshotReceived(server, snapshot);
     }
 

@@ -7,10 +7,12 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.Recovery;
 import java.util.List;
+import java.util.Map;
 
 /** Observes simulated servers. */
 interface ServerWatcher {
@@ -53,6 +55,18 @@ interface ServerWatcher {
 
     /** Its state machine was restored from this. */
     void onRestored(SimulatedServer server, SnapshotInfo snapshot);
+
+    /** Its durable state machine continues after this position. */
+    void onResumed(SimulatedServer server, LogPosition last);
+
+    /** Its database is about to commit applied entries. */
+    void onTransaction(SimulatedServer server);
+
+    /** Its database holds these records, and data up to the command at this index. */
+    void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex);
+
+    /** It is about to apply these entries, of any kind. */
+    void onApplying(EntryRun run, long first, long last);
 
     /** Its core is about to step this input. */
     void onStep(SimulatedServer server, RaftCore core, Input input);

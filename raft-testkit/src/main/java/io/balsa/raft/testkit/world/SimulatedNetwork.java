@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,7 @@ final class SimulatedNetwork {
     private final long[] beforePeace; // of each link, the last number before there was peace
     private final long[] cloggedUntil; // by link
     private final @Nullable String[] onlyAddresses; // by server; null while it listens at all its places
+    private final @Nullable ByteBuffer[] lastFrames; // by link
     private final List<Cut> cuts = new ArrayList<>();
     private final boolean inOrder;
     private boolean fair;
@@ -83,6 +85,7 @@ final class SimulatedNetwork {
         sent = new long[links][];
         onlyAddresses = new String[servers + 1];
         lastArrival = new long[links];
+        lastFrames = new ByteBuffer[links];
         numbered = new long[links];
         beforePeace = new long[links];
         cloggedUntil = new long[links];
@@ -117,10 +120,14 @@ final class SimulatedNetwork {
         return only == null || only.equals(address);
     }
 
-    /** Delivers a copy of an earlier message now, unless its link is cut. */
+    /** Delivers a message now, unless its link is cut. It bears the link's latest stamp: strict nodes drop unstamped frames. */
     void redeliver(Message message) {
-        ByteBuffer payload = new Frame(0, Lane.BULK, MessageCodec.encode(message)).joined();
-        deliver(link((int) message.from().value(), (int) message.to().value()), null, payload, message, 0);
+        int link = link((int) message.from().value(), (int) message.to().value());
+        ByteBuffer last = Objects.requireNonNullElse(lastFrames[link], ByteBuffer.allocate(0));
+        ByteBuffer stamp = last.slice(last.position(), MessageCodec.stampBytes(last));
+        ByteBuffer body = new Frame(0, Lane.BULK, MessageCodec.encode(message)).joined();
+        ByteBuffer payload = ByteBuffer.allocate(stamp.remaining() + body.remaining());
+        deliver(link, null, payload.put(stamp).put(body).flip(), message, 0);
     }
 
     /** Lets nothing pass through these links, until they are mended. */
@@ -246,6 +253,7 @@ final class SimulatedNetwork {
             return;
         }
         int link = link(from, to);
+        lastFrames[link] = payload.duplicate();
         Fate fate = fate(link, payload.get(MessageCodec.stampBytes(payload) + KIND_AT));
         if (fate.lost()) {
             watcher.onLost(message);

@@ -5,19 +5,31 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Workload;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +63,7 @@ final class SimulatedServer {
             ServerWatcher watcher,
             Plan plan,
             Workload workload,
+            Coverage coverage,
             LongConsumer meanwhile) {}
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
@@ -64,11 +77,14 @@ final class SimulatedServer {
     private final ServerDisk troubles;
     private final ServerClock clock;
     private final Draws draws;
+    private final ServerDatabase database;
     private SimulatedDisk disk;
     private Membership founding; // that it is started with, whatever its disk says
     private @Nullable NodeRuntime node;
     private @Nullable WorldScheduler agents;
     private @Nullable StateMachine machine;
+    private @Nullable FileStorage files;
+    private LogPosition newestSnapshot = LogPosition.ZERO;
     private long frozenUntilNanos;
     private long stallNanos;
     private long syncStallNanos;
@@ -76,6 +92,7 @@ final class SimulatedServer {
     private boolean failed;
     private boolean full;
     private boolean syncing;
+    private boolean starting;
     private boolean closing;
     private int lives;
     private int disks = 1;
@@ -92,6 +109,7 @@ final class SimulatedServer {
         draws = Draws.stream(setup.plan.seed(), "server " + id);
         int drift = setup.plan.driftPpm();
         clock = new ServerClock(setup.world, draws.between(0, 1L << 40), (int) draws.between(-drift, drift));
+        database = new ServerDatabase(this, setup);
     }
 
     /** Its number, from 1. */
@@ -137,8 +155,10 @@ final class SimulatedServer {
      */
     void wipe(boolean joins, Membership greeting) {
         disks++;
+        database.delete();
         disk = new SimulatedDisk("disk " + disks + " of " + id, troubles);
         storeId = 0;
+        newestSnapshot = LogPosition.ZERO;
         boolean founds = !joins && setup.plan.founding().contains(id);
         founding = founds ? setup.plan.founding() : seedsAmong(greeting);
     }
@@ -155,6 +175,47 @@ final class SimulatedServer {
     void rot(Draws chance) {
         setup.watcher.onDamaged(this);
         disk.rotWritten(chance);
+    }
+
+    /** The end of the last snapshot that it took or received. */
+    LogPosition newestSnapshot() {
+        return newestSnapshot;
+    }
+
+    void onSnapshotPublished(SnapshotInfo snapshot) {
+        newestSnapshot = snapshot.last();
+    }
+
+    /** One of this running server's snapshots as a single message; empty if it is gone or corrupt. */
+    Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
+        try {
+            return troubles.withoutFaults(() -> Objects.requireNonNull(files)
+                    .openSnapshot(last)
+                    .map(source -> {
+                        try (source) {
+                            ByteBuffer bytes =
+                                    ByteBuffer.allocate((int) source.info().sizeBytes());
+                            source.read(0, bytes);
+                            return new InstallSnapshot(
+                                    term(), id, follower, source.info(), 0, SnapshotBytes.of(bytes.flip()));
+                        }
+                    }));
+        } catch (StorageException e) {
+            return Optional.empty();
+        }
+    }
+
+    ServerDatabase database() {
+        return database;
+    }
+
+    /** One disk operation on behalf of the database, which any armed fault may hit. */
+    void touchDisk() {
+        try {
+            disk.list();
+        } catch (IOException e) {
+            throw new StorageException("the database failed", e);
+        }
     }
 
     /** Its disk faults. */
@@ -186,6 +247,11 @@ final class SimulatedServer {
     /** The state machine of the current incarnation. */
     Optional<StateMachine> machine() {
         return Optional.ofNullable(machine);
+    }
+
+    /** Whether {@link #start} is running. */
+    boolean isStarting() {
+        return starting;
     }
 
     /** Whether the process is there, failed or not. */
@@ -228,7 +294,7 @@ final class SimulatedServer {
         Draws chance = Draws.stream(setup.plan.seed(), "life " + lives + " of " + id);
         WorldScheduler scheduler = new WorldScheduler(setup.world, new OwnHost());
         FileStorage storage = FileStorage.builder(disk)
-                .segmentBytes(setup.plan.segmentBytes())
+                .segmentBytes(setup.plan.sizes().segmentBytes())
                 .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUBBED_BYTES : 0)
                 .build();
         StateMachine fresh = setup.workload.machine(number);
@@ -236,16 +302,21 @@ final class SimulatedServer {
                 "simulated",
                 id,
                 founding,
-                new CapturedMachine(fresh, () -> setup.watcher.onCaptured(this)),
-                new WatchedStorage(storage, this, setup.watcher),
+                host(fresh),
+                new WatchedStorage(storage, this, setup.watcher, setup.coverage),
                 setup.network.transport(),
                 setup.plan.config(),
-                Runnable::run);
+                Runnable::run,
+                new EventEmitter(id),
+                new NodeParts.Options(
+                        true, Map.of(), InvalidCommands.validators(setup.plan, number), database.takeRebuildRequest()));
         NodeRuntime started =
                 new NodeRuntime(parts, new Seams(clock, chance, scheduler, new ServerProbe(this, setup.watcher)));
         agents = scheduler;
+        files = storage;
         node = started;
         machine = fresh;
+        starting = true;
         try {
             started.start();
         } catch (StorageException e) {
@@ -253,10 +324,21 @@ final class SimulatedServer {
             boolean excused = mayRefuse(e);
             crash(SimulatedDisk.Crash.PROCESS_ONLY);
             return Optional.of(new Refusal(e, excused));
+        } finally {
+            starting = false;
         }
         storeId = started.identity().storeId();
         var unused = started.terminated().whenComplete((done, cause) -> onEnd(started, cause));
         return Optional.empty();
+    }
+
+    private StateMachine host(StateMachine fresh) {
+        Optional<SimulatedCheckpoints> checkpoints = setup.plan.has(Trait.FILE_SNAPSHOTS)
+                ? Optional.of(new SimulatedCheckpoints(disk, () -> full, setup.coverage))
+                : Optional.empty();
+        HostedMachine hosted = new HostedMachine(
+                fresh, () -> setup.watcher.onCaptured(this), database.connect(fresh), checkpoints, setup.coverage);
+        return setup.plan.has(Trait.BATCH_APPLY) ? hosted.batched() : hosted.unbatched();
     }
 
     private void onEnd(NodeRuntime ended, @Nullable Throwable cause) {
@@ -270,6 +352,11 @@ final class SimulatedServer {
     void crash(SimulatedDisk.Crash mode) {
         kill();
         disk.crash(mode, draws);
+        database.crash();
+        if (setup.plan.has(Trait.FILE_SNAPSHOTS)
+                && troubles.withoutFaults(() -> SimulatedCheckpoints.hasFilesInOldFormat(disk))) {
+            throw new Violation("P5", this + " stores a file set under storage format 1");
+        }
     }
 
     /** Shuts down cleanly. */

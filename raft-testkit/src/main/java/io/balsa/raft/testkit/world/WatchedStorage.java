@@ -12,6 +12,9 @@ import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,11 +24,13 @@ final class WatchedStorage implements Storage {
     private final FileStorage storage;
     private final SimulatedServer server;
     private final ServerWatcher watcher;
+    private final Coverage coverage;
 
-    WatchedStorage(FileStorage storage, SimulatedServer server, ServerWatcher watcher) {
+    WatchedStorage(FileStorage storage, SimulatedServer server, ServerWatcher watcher, Coverage coverage) {
         this.storage = storage;
         this.server = server;
         this.watcher = watcher;
+        this.coverage = coverage;
     }
 
     @Override
@@ -37,6 +42,16 @@ final class WatchedStorage implements Storage {
         watcher.onStart(server, found, runs);
         storage.recovery().ifPresent(recovery -> watcher.onRecovered(server, recovery));
         return found;
+    }
+
+    @Override
+    public void deferSnapshotVerification(long appliedIndex) {
+        storage.deferSnapshotVerification(appliedIndex);
+    }
+
+    @Override
+    public void discardOnOpen(long storeId) {
+        storage.discardOnOpen(storeId);
     }
 
     @Override
@@ -75,7 +90,7 @@ final class WatchedStorage implements Storage {
 
     @Override
     public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-        return storage.receiveSnapshot(announced);
+        return new Receiving(storage.receiveSnapshot(announced), coverage);
     }
 
     @Override
@@ -108,5 +123,31 @@ final class WatchedStorage implements Storage {
     @Override
     public void close() {
         storage.close();
+    }
+
+    /** Counts the writes after which the storage skips content that it already has. */
+    private record Receiving(SnapshotSink sink, Coverage coverage) implements SnapshotSink {
+
+        @Override
+        public long position() {
+            return sink.position();
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) {
+            long end = sink.position() + bytes.remaining();
+            sink.write(bytes);
+            coverage.count(Counter.FILES_SKIPPED, sink.position() > end ? 1 : 0);
+        }
+
+        @Override
+        public SnapshotInfo commit() {
+            return sink.commit();
+        }
+
+        @Override
+        public void close() {
+            sink.close();
+        }
     }
 }

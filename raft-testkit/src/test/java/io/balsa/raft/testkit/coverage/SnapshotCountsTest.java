@@ -122,6 +122,21 @@ class SnapshotCountsTest {
     }
 
     @Test
+    @DisplayName("chunks as inside the tail only while the snapshot ends above the commit index")
+    void insideTheTail() {
+        RaftCore core = cluster.core(3, 2, 8);
+        cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));
+        Input chunk = new Input.Received(piece(2, N1, snapshot(5, core.termAt(5)), 0, 5));
+
+        cluster.watch.onStep(N3, core, chunk);
+        core.step(chunk);
+        cluster.watch.onStep(N3, core, chunk);
+
+        assertThat(count(Counter.SNAPSHOTS_BEHIND_TAIL)).isEqualTo(2);
+        assertThat(count(Counter.SNAPSHOTS_INSIDE_TAIL)).isEqualTo(1);
+    }
+
+    @Test
     @DisplayName("what the log was like that they were to stand for: longer, or other than what is committed")
     void onWhatLog() {
         committed(9);

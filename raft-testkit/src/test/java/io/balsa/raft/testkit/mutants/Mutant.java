@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.mutants;
 import io.balsa.raft.testkit.plan.Act;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation in which it shows
- *   # needs: optional; a Fault or Act without which a seed is not worth running
+ *   # needs: optional; a Fault, Act or Trait without which a seed is not worth running
  * </pre>
  *
  * @param name number and short name; the numbers below 60 are those of the project's list of bugs that others have had
@@ -100,6 +101,9 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
         String needs = of("needs");
         if (needs.isEmpty()) {
             return true;
+        }
+        if (Stream.of(Trait.values()).anyMatch(trait -> trait.name().equals(needs))) {
+            return plan.has(Trait.valueOf(needs));
         }
         return Stream.of(Act.values()).anyMatch(act -> act.name().equals(needs))
                 ? plan.upkeep().acts().contains(Act.valueOf(needs))

@@ -42,9 +42,9 @@ class NamedScenariosTest {
                 Weather.FAIR,
                 new Tempo(40 * SECOND, SECOND, 4, SECOND / 20, 0, false, false),
                 100,
-                64 << 10,
+                new Plan.Sizes(64 << 10, 0),
                 Upkeep.NONE,
-                0);
+                Set.of());
     }
 
     private void at(long second, Runnable act) {

@@ -1,0 +1,104 @@
+package io.balsa.raft.testkit.oracle;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.divergence.RollingHash;
+import io.balsa.raft.runtime.RunningNode;
+import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.session.SessionTable;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Replays the committed log once, without snapshots or restarts. What a database holds at an index must equal it (P2). */
+public final class FullReplay {
+
+    private record State(
+            long term, long hash, long membershipIndex, ByteBuffer group, ByteBuffer sessions, long lastCommand) {}
+
+    private final boolean hashed;
+    private final SessionTable table = new SessionTable();
+    private final List<State> states = new ArrayList<>(); // by index, from 1
+    private long hash = RollingHash.START;
+    private long membershipIndex;
+    private long lastCommand;
+    private ByteBuffer group = ByteBuffer.allocate(0);
+    private ByteBuffer sessions = encodeSessions();
+
+    /** For a cluster with these settings. */
+    public FullReplay(RaftConfig config) {
+        hashed = config.divergenceInterval() > 0;
+    }
+
+    /** Some server has applied this entry, of any kind. Only the first report of an index counts. */
+    public void onApplied(EntryRun run, long index, byte[] result) {
+        if (index != states.size() + 1L) {
+            return;
+        }
+        boolean ofSession = run.kind() == EntryKind.SESSION;
+        if (index == 1 || (ofSession && SessionRequest.isOfTheFuture(run.payload(index)))) {
+            group = run.payload(index); // the first no-op and activations carry the whole group state
+        } else if (ofSession) {
+            table.apply(index, run.term(), run.payload(index), command -> {
+                lastCommand = index;
+                return ((SessionAnswer.Executed) SessionAnswer.decode(result)).result();
+            });
+            sessions = encodeSessions();
+        } else if (run.kind() == EntryKind.COMMAND) {
+            lastCommand = index;
+        } else if (run.kind() == EntryKind.MEMBERSHIP) {
+            membershipIndex = index;
+        }
+        hash = RollingHash.next(
+                hash, index, run.kind().code(), run.payload(index).order(RollingHash.ORDER), result);
+        states.add(new State(run.term(), hashed ? hash : 0, membershipIndex, group, sessions, lastCommand));
+    }
+
+    private ByteBuffer encodeSessions() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            table.capture().writeTo(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    /**
+     * Checks the contents of a database.
+     *
+     * @param dataIndex the last command in its data, which the workload compares with its own replay
+     */
+    public void check(NodeId server, Map<Long, byte[]> records, long dataIndex) {
+        ByteBuffer saved = ByteBuffer.wrap(RunningNode.replicatedBytes(records));
+        long index = saved.getLong();
+        String database = "the database of " + server + " at index " + index;
+        require(index <= states.size(), database, "position");
+        if (index == 0) {
+            require(dataIndex == 0, database, "data");
+            return;
+        }
+        State expected = states.get((int) index - 1);
+        require(dataIndex == expected.lastCommand, database, "data");
+        require(saved.getLong() == expected.term, database, "term");
+        require(saved.getLong() == expected.hash, database, "hash");
+        require(saved.getLong() == expected.membershipIndex, database, "membership");
+        int groupBytes = Math.min(expected.group.remaining(), saved.remaining());
+        require(saved.slice(saved.position(), groupBytes).equals(expected.group), database, "feature levels");
+        require(saved.position(saved.position() + groupBytes).equals(expected.sessions), database, "sessions");
+    }
+
+    private static void require(boolean equal, String database, String part) {
+        if (!equal) {
+            throw new Violation("P2", database + " differs from a full replay in its " + part);
+        }
+    }
+}

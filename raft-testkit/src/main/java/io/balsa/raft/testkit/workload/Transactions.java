@@ -1,0 +1,36 @@
+package io.balsa.raft.testkit.workload;
+
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.StateMachine;
+import java.util.List;
+import java.util.Map;
+
+/** Drives a user's {@link DurableStateMachine} as a node would. Other state machines are left alone. */
+final class Transactions {
+
+    private Transactions() {}
+
+    /** Opens and initializes a new database. One that already has records is left unchanged. */
+    static void open(StateMachine machine) {
+        if (machine instanceof DurableStateMachine database) {
+            database.open((key, value) -> {
+                throw new IllegalStateException("the database is not new: give each state machine its own files");
+            });
+            database.clear();
+            commitRestore(database);
+        }
+    }
+
+    static void commit(StateMachine machine) {
+        if (machine instanceof DurableStateMachine database) {
+            database.commit(new RecordChanges(false, List.of(), Map.of(0L, new byte[1])));
+        }
+    }
+
+    static void commitRestore(StateMachine machine) {
+        if (machine instanceof DurableStateMachine database) {
+            database.commit(new RecordChanges(true, List.of(), Map.of(0L, new byte[1])));
+        }
+    }
+}

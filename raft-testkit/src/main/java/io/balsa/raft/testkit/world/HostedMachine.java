@@ -1,0 +1,161 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A workload's state machine with the capabilities that the plan adds to it. The node detects capabilities by type, so each combination
+ * is a type of its own, composed of the interfaces below.
+ */
+record HostedMachine(
+        StateMachine machine,
+        Runnable onCaptured,
+        Optional<SimulatedDatabase.Connection> database,
+        Optional<SimulatedCheckpoints> checkpoints,
+        Coverage coverage) {
+
+    /** The state machine for a node that applies one command at a time. */
+    StateMachine unbatched() {
+        if (database.isPresent()) {
+            return checkpoints.isPresent() ? new DurableWithFiles(this) : new DurableBasic(this);
+        }
+        return checkpoints.isPresent() ? new WithFiles(this) : new Basic(this);
+    }
+
+    /** The state machine for a node that calls {@link StateMachine#applyAll}. */
+    StateMachine batched() {
+        if (database.isPresent()) {
+            return checkpoints.isPresent() ? new DurableBatchedWithFiles(this) : new DurableBatched(this);
+        }
+        return checkpoints.isPresent() ? new BatchedWithFiles(this) : new Batched(this);
+    }
+
+    private StateMachine forWriting() {
+        database.ifPresent(SimulatedDatabase.Connection::beforeWrite);
+        return machine;
+    }
+
+    private Optional<SnapshotWriter> snapshot() {
+        database.ifPresent(connection -> connection.requireIdle("captures"));
+        onCaptured.run();
+        return machine.snapshot();
+    }
+
+    private void replace(SimulatedDatabase.Replacement replacement) throws IOException {
+        if (database.isPresent()) {
+            database.get().replace(replacement);
+        } else {
+            replacement.run();
+        }
+    }
+
+    private interface Base extends StateMachine {
+
+        HostedMachine host();
+
+        @Override
+        default byte[] apply(Command command) {
+            return host().forWriting().apply(command);
+        }
+
+        @Override
+        default void levelChanged(int from, int to) {
+            host().forWriting().levelChanged(from, to);
+        }
+
+        @Override
+        default Optional<SnapshotWriter> snapshot() {
+            return host().snapshot();
+        }
+
+        @Override
+        default void restore(InputStream in) throws IOException {
+            host().replace(() -> host().machine.restore(in));
+        }
+    }
+
+    private interface Batches extends Base {
+
+        @Override
+        default List<byte[]> applyAll(List<Command> commands) {
+            host().coverage.count(Counter.BATCHES_APPLIED, commands.size() > 1 ? 1 : 0);
+            return host().forWriting().applyAll(commands);
+        }
+    }
+
+    private interface Files extends Base, FileSnapshots {
+
+        @Override
+        default FileCapture capture() {
+            return host().checkpoints.orElseThrow().capture(host().snapshot().orElseThrow());
+        }
+
+        @Override
+        default Optional<SnapshotWriter> snapshot() {
+            return FileSnapshots.super.snapshot();
+        }
+
+        @Override
+        default void restore(SnapshotFiles files) throws IOException {
+            host().replace(() ->
+                    host().machine.restore(host().checkpoints.orElseThrow().read(files)));
+        }
+
+        @Override
+        default void restore(InputStream in) throws IOException {
+            FileSnapshots.super.restore(in);
+        }
+    }
+
+    private interface Durable extends Base, DurableStateMachine {
+
+        @Override
+        default void open(RecordSink stored) {
+            host().database.orElseThrow().open(stored);
+        }
+
+        @Override
+        default void commit(RecordChanges changes) {
+            host().database.orElseThrow().commit(changes);
+        }
+
+        @Override
+        default void clear() {
+            host().database.orElseThrow().clear();
+        }
+
+        @Override
+        default void close() {
+            host().database.orElseThrow().close();
+        }
+    }
+
+    private record Basic(HostedMachine host) implements Base {}
+
+    private record Batched(HostedMachine host) implements Batches {}
+
+    private record WithFiles(HostedMachine host) implements Files {}
+
+    private record BatchedWithFiles(HostedMachine host) implements Batches, Files {}
+
+    private record DurableBasic(HostedMachine host) implements Durable {}
+
+    private record DurableBatched(HostedMachine host) implements Durable, Batches {}
+
+    private record DurableWithFiles(HostedMachine host) implements Durable, Files {}
+
+    private record DurableBatchedWithFiles(HostedMachine host) implements Durable, Batches, Files {}
+}

@@ -1,0 +1,129 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Presents a state machine's stream snapshots as file sets on its server's disk, for one incarnation. The stream is cut from its end,
+ * where the padding is, so most files are equal across snapshots and servers, while some reuse a name for other content.
+ */
+final class SimulatedCheckpoints {
+
+    private static final String DIRECTORY = "checkpoint";
+    private static final String STAGED = "staged";
+    private static final int FILE_BYTES = 1500;
+    private static final int IDENTITY_FORMAT_AT = 8;
+
+    private final Disk directory;
+    private final BooleanSupplier diskFull;
+    private final Coverage coverage;
+    private final Map<String, byte[]> written = new TreeMap<>();
+
+    SimulatedCheckpoints(SimulatedDisk disk, BooleanSupplier diskFull, Coverage coverage) {
+        directory = disk.directory(DIRECTORY);
+        this.diskFull = diskFull;
+        this.coverage = coverage;
+    }
+
+    /** Whether the store holds part of a file set although an older release would open it, and delete the set as corrupt. */
+    static boolean hasFilesInOldFormat(Disk store) {
+        try {
+            if (store.list().stream().noneMatch(name -> name.startsWith("file-"))) {
+                return false;
+            }
+            try (DiskFile identity = store.open("identity")) {
+                return identity.readAll(ByteBuffer.allocate(Integer.BYTES), IDENTITY_FORMAT_AT)
+                                .getInt()
+                        == 1;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    FileCapture capture(SnapshotWriter state) {
+        return () -> {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            state.writeTo(out);
+            byte[] bytes = out.toByteArray();
+            int head = bytes.length % FILE_BYTES;
+            List<SnapshotFile> files = new ArrayList<>();
+            files.add(SnapshotFile.copied("head", () -> new ByteArrayInputStream(bytes, 0, head)));
+            files.add(SnapshotFile.copied("empty", InputStream::nullInputStream));
+            for (int at = head; at < bytes.length; at += FILE_BYTES) {
+                files.add(immutable(
+                        (bytes.length - at) / FILE_BYTES + ".sst", Arrays.copyOfRange(bytes, at, at + FILE_BYTES)));
+            }
+            coverage.count(Counter.FILE_SETS_CAPTURED);
+            return files;
+        };
+    }
+
+    /** Leaves the file unsynced, as a capture may. */
+    private SnapshotFile immutable(String name, byte[] content) throws IOException {
+        if (!Arrays.equals(written.remove(name), content)) {
+            deleteIfPresent(name);
+            try (DiskFile file = directory.create(name)) {
+                file.writeAll(ByteBuffer.wrap(content), 0);
+            }
+        }
+        written.put(name, content);
+        return SnapshotFile.immutable(Path.of(DIRECTORY, name), () -> new ByteArrayInputStream(content));
+    }
+
+    /** Joins the files to the stream that they were cut from. */
+    InputStream read(SnapshotFiles files) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            for (String name : files.names()) {
+                // A link needs free space, and a failed restore stops the node.
+                boolean linked = name.endsWith(".sst") && !diskFull.getAsBoolean() && link(files, name);
+                out.write(linked ? readStaged() : files.open(name).readAllBytes());
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot restore the checkpoint", e);
+        }
+        coverage.count(Counter.FILE_SETS_RESTORED);
+        return new ByteArrayInputStream(out.toByteArray());
+    }
+
+    private boolean link(SnapshotFiles files, String name) throws IOException {
+        deleteIfPresent(STAGED);
+        return files.link(name, Path.of(DIRECTORY, STAGED));
+    }
+
+    private byte[] readStaged() throws IOException {
+        coverage.count(Counter.FILES_LINKED);
+        try (DiskFile file = directory.open(STAGED)) {
+            return file.readAll(ByteBuffer.allocate((int) file.size()), 0).array();
+        }
+    }
+
+    private void deleteIfPresent(String name) throws IOException {
+        directory.createDirectory();
+        if (directory.list().contains(name)) {
+            directory.delete(name);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.Violation;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * A transactional store for the data of any state machine with stream snapshots, and for the library's records. It never syncs, so a
+ * crash may lose any suffix of its transactions, whatever the log keeps. It checks that the node uses it as documented (P3).
+ */
+final class SimulatedDatabase {
+
+    /** Where the power can fail. All but the first are the steps of a restore or a clear, in order. */
+    enum Step {
+        COMMIT(Counter.CRASHES_IN_TRANSACTION),
+        RESTORE_BEGUN(Counter.CRASHES_BEFORE_RESTORE),
+        RECORDS_DROPPED(Counter.CRASHES_WITHOUT_RECORDS),
+        DATA_REPLACED(Counter.CRASHES_WITH_RESTORED_DATA),
+        RECORDS_REPLACED(Counter.CRASHES_AFTER_RESTORE);
+
+        final Counter crashes;
+
+        Step(Counter crashes) {
+            this.crashes = crashes;
+        }
+    }
+
+    /** Replaces a state machine's data. */
+    interface Replacement {
+        void run() throws IOException;
+    }
+
+    private record Transaction(SnapshotWriter data, RecordChanges changes) {}
+
+    private static final RecordChanges DROP_RECORDS = new RecordChanges(true, List.of(), Map.of());
+
+    private final List<Transaction> transactions = new ArrayList<>();
+    private final Draws draws;
+
+    SimulatedDatabase(Draws draws) {
+        this.draws = draws;
+    }
+
+    /** The number of committed transactions. */
+    int size() {
+        return transactions.size();
+    }
+
+    /** Loses all transactions after the first {@code kept}. */
+    void truncate(int kept) {
+        transactions.subList(kept, size()).clear();
+    }
+
+    Map<Long, byte[]> records() {
+        Map<Long, byte[]> records = new TreeMap<>();
+        for (Transaction transaction : transactions) {
+            if (transaction.changes.replacesAll()) {
+                records.clear();
+            }
+            transaction.changes.removals().forEach(records::remove);
+            records.putAll(transaction.changes.puts());
+        }
+        return records;
+    }
+
+    /** The committed data, as the state machine's snapshot. The database must not be empty. */
+    InputStream data() {
+        return read(transactions.get(size() - 1).data);
+    }
+
+    private static InputStream read(SnapshotWriter data) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            data.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new ByteArrayInputStream(out.toByteArray());
+    }
+
+    /** Connects a new state machine, whose snapshot writers must be reusable. {@code onStep} throws to inject a fault. */
+    Connection connect(StateMachine machine, Consumer<Step> onStep) {
+        return new Connection(machine, onStep);
+    }
+
+    /** One process's use of the database. The state machine's memory is the open transaction. */
+    final class Connection {
+
+        private enum State {
+            CLOSED,
+            IDLE,
+            APPLYING,
+            RESTORING
+        }
+
+        private final StateMachine machine;
+        private final Consumer<Step> onStep;
+        private final SnapshotWriter initialData;
+        private State state = State.CLOSED;
+
+        private Connection(StateMachine machine, Consumer<Step> onStep) {
+            this.machine = machine;
+            this.onStep = onStep;
+            initialData = machine.snapshot().orElseThrow();
+        }
+
+        void open(RecordSink sink) {
+            require(state == State.CLOSED, "opens");
+            state = State.IDLE;
+            if (size() > 0) {
+                try {
+                    machine.restore(data());
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            records().forEach((key, value) -> sink.accept(key, value.clone()));
+        }
+
+        void beforeWrite() {
+            require(state == State.IDLE || state == State.APPLYING, "applies an entry to");
+            state = State.APPLYING;
+        }
+
+        void requireIdle(String action) {
+            require(state == State.IDLE, action);
+        }
+
+        void commit(RecordChanges changes) {
+            require(
+                    state != State.CLOSED && changes.replacesAll() == (state == State.RESTORING),
+                    "commits the wrong records to");
+            onStep.accept(changes.replacesAll() ? Step.DATA_REPLACED : Step.COMMIT);
+            append(changes);
+            state = State.IDLE;
+            if (changes.replacesAll()) {
+                onStep.accept(Step.RECORDS_REPLACED);
+            }
+        }
+
+        void clear() {
+            try {
+                replace(() -> machine.restore(read(initialData)));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Takes either course that the contract allows: within the next transaction, or in place after dropping the records. */
+        void replace(Replacement replacement) throws IOException {
+            requireIdle("restores");
+            state = State.RESTORING;
+            onStep.accept(Step.RESTORE_BEGUN);
+            if (draws.chance(0.3)) {
+                replacement.run();
+                return;
+            }
+            append(DROP_RECORDS);
+            onStep.accept(Step.RECORDS_DROPPED);
+            replacement.run();
+            append(DROP_RECORDS);
+        }
+
+        void close() {
+            state = State.CLOSED;
+        }
+
+        private void append(RecordChanges changes) {
+            transactions.add(new Transaction(machine.snapshot().orElseThrow(), changes));
+        }
+
+        private void require(boolean holds, String action) {
+            if (!holds) {
+                throw new Violation("P3", "the node " + action + " a database that is " + state);
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.balsa.raft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.SimulationFailure.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("A simulation of a user's state machine")
+class SimulationCapabilitiesTest {
+
+    private static final class WrongBatches implements StateMachine {
+
+        @Override
+        public byte[] apply(Command command) {
+            return new byte[] {1};
+        }
+
+        @Override
+        public List<byte[]> applyAll(List<Command> commands) {
+            return Collections.nCopies(commands.size(), new byte[] {2});
+        }
+    }
+
+    private record Validated(int maxBytes) implements StateMachine, CommandValidator {
+
+        @Override
+        public void validate(ByteBuffer command) {
+            if (command.remaining() > maxBytes) {
+                throw new IllegalArgumentException("too long");
+            }
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            validate(command.buffer());
+            return new byte[0];
+        }
+    }
+
+    /** Appends one letter per call to its log. */
+    private record LoggedDatabase(StringBuilder log, Map<Long, byte[]> records) implements DurableStateMachine {
+
+        @Override
+        public void open(RecordSink stored) {
+            log.append('o');
+            records.forEach(stored::accept);
+        }
+
+        @Override
+        public void clear() {
+            log.append('e');
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            log.append('a');
+            return new byte[0];
+        }
+
+        @Override
+        public void commit(RecordChanges changes) {
+            log.append(changes.replacesAll() ? 'r' : 'c');
+        }
+
+        @Override
+        public void close() {
+            log.append('x');
+        }
+    }
+
+    private static List<Kind> failuresOf(Supplier<StateMachine> machines) {
+        return Simulation.of(machines).servers(3).seeds(1, 1).run().failures().stream()
+                .map(SimulationFailure::kind)
+                .toList();
+    }
+
+    @Test
+    @DisplayName("finds an applyAll that disagrees with apply")
+    void comparesBatches() {
+        assertThat(failuresOf(WrongBatches::new)).containsExactly(Kind.DIVERGENCE);
+    }
+
+    @Test
+    @DisplayName("applies no command that its validator refuses")
+    void validates() {
+        assertThat(failuresOf(() -> new Validated(8))).isEmpty();
+    }
+
+    @Test
+    @DisplayName("blames the commands if the validator refuses them all")
+    void needsValidCommands() {
+        assertThat(failuresOf(() -> new Validated(0))).containsExactly(Kind.OPTION);
+    }
+
+    @Test
+    @DisplayName("opens, commits and closes each database")
+    void drivesDatabases() {
+        List<StringBuilder> logs = new ArrayList<>();
+
+        List<Kind> failures = failuresOf(() -> {
+            StringBuilder log = new StringBuilder();
+            logs.add(log);
+            return new LoggedDatabase(log, Map.of());
+        });
+
+        assertThat(failures).isEmpty();
+        assertThat(logs)
+                .anyMatch(log -> log.indexOf("ac") > 0)
+                .extracting(log -> log.toString().replace("ac", ""))
+                .containsOnly("oerx");
+    }
+
+    @Test
+    @DisplayName("refuses a database that has records, without clearing it")
+    void keepsExistingDatabases() {
+        StringBuilder log = new StringBuilder();
+
+        List<Kind> failures = failuresOf(() -> new LoggedDatabase(log, Map.of(0L, new byte[1])));
+
+        assertThat(failures).containsExactly(Kind.SUPPLIER);
+        assertThat(log).doesNotContain("e");
+    }
+}
