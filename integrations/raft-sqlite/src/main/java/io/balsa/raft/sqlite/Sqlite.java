@@ -14,7 +14,7 @@ final class Sqlite {
 
     private static final int BUSY_WAIT_MILLIS = 100;
     private static final int BUSY_RETRIES = 100;
-    private static final int ALL_PAGES = -1;
+    private static final int PAGES_PER_STEP = 256;
 
     private Sqlite() {}
 
@@ -41,9 +41,15 @@ final class Sqlite {
     }
 
     /** Overwrites the target in one transaction. It copies pages, so row ids survive, which VACUUM does not promise. */
-    static void backUp(SQLiteConnection source, Path target) throws SQLException {
-        int code =
-                source.getDatabase().backup("main", target.toString(), null, BUSY_WAIT_MILLIS, BUSY_RETRIES, ALL_PAGES);
+    static void backUp(SQLiteConnection source, Path target, Runnable onStep) throws SQLException {
+        int code = source.getDatabase()
+                .backup(
+                        "main",
+                        target.toString(),
+                        (left, total) -> onStep.run(),
+                        BUSY_WAIT_MILLIS,
+                        BUSY_RETRIES,
+                        PAGES_PER_STEP);
         if (code != SQLiteErrorCode.SQLITE_OK.code) {
             throw new SQLException("cannot write " + target + ": " + SQLiteErrorCode.getErrorCode(code));
         }

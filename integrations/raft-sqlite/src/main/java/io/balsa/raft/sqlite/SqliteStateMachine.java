@@ -157,7 +157,7 @@ public final class SqliteStateMachine implements DurableStateMachine, FileSnapsh
     // Unlike a rename, a backup is atomic together with the write-ahead log, and safe beside open readers.
     private void replaceWith(SQLiteConnection source) throws SQLException {
         closeWriter();
-        Sqlite.backUp(source, file);
+        Sqlite.backUp(source, file, () -> {});
         writer = WriteConnection.open(file, commands);
     }
 

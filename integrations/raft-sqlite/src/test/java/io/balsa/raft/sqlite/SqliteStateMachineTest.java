@@ -219,11 +219,42 @@ final class SqliteStateMachineTest implements DatabaseUnderTest<SqliteStateMachi
     }
 
     @Test
+    void aLongCopyReportsProgressAndIgnoresCommitsMeanwhile() throws Exception {
+        try (SqliteStateMachine machine = withOneRow()) {
+            apply(machine, "CREATE TABLE ballast AS SELECT zeroblob(2500000)");
+            machine.commit(POSITION);
+
+            try (FileCapture capture = machine.capture()) {
+                List<SnapshotFile> files = capture.files(() -> {
+                    apply(machine, INSERT);
+                    machine.commit(POSITION);
+                });
+
+                assertThat(state(machine)).isEqualTo("0,1,2,3");
+                try (Connection copy = Sqlite.connect(files.get(0).linkSource().orElseThrow())) {
+                    assertThat(numbers(copy)).isEqualTo("0");
+                }
+            }
+        }
+    }
+
+    @Test
+    void aCancelledCopyFails() throws IOException {
+        try (SqliteStateMachine machine = withOneRow();
+                FileCapture capture = machine.capture()) {
+            assertThatThrownBy(() -> capture.files(() -> {
+                        throw new IOException("closing");
+                    }))
+                    .hasRootCauseMessage("closing");
+        }
+    }
+
+    @Test
     void aFailedBackupIsReported() throws Exception {
         Path target = Files.writeString(directory.resolve("text"), "not a database".repeat(100));
 
         try (SQLiteConnection source = Sqlite.connectInMemory()) {
-            assertThatThrownBy(() -> Sqlite.backUp(source, target)).hasMessageContaining("SQLITE_NOTADB");
+            assertThatThrownBy(() -> Sqlite.backUp(source, target, () -> {})).hasMessageContaining("SQLITE_NOTADB");
         }
     }
 
