@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.rocksdb.RocksDBException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Option;
@@ -92,7 +90,7 @@ public final class RecordsCommand implements Callable<Integer> {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Override
-    public Integer call() throws IOException, InterruptedException, SQLException, RocksDBException {
+    public Integer call() throws Exception { // naming RocksDB here would make every command need its jar
         System.out.println("machine: " + Machine.facts());
         Files.createDirectories(dir);
         for (Database database : databases) {
