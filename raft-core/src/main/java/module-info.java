@@ -23,6 +23,8 @@ module io.balsa.raft {
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.agent to
             io.balsa.raft.testkit;
+    exports io.balsa.raft.runtime.host to
+            io.balsa.raft.testkit;
     exports io.balsa.raft.session to
             io.balsa.raft.testkit;
     exports io.balsa.raft.divergence to

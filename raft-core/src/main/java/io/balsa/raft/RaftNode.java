@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -431,6 +432,10 @@ public interface RaftNode extends AutoCloseable {
          *     loggers then still belong to the caller
          */
         public RaftNode build() {
+            return build(self -> Seams.production(self, config.idleStrategy()));
+        }
+
+        private NodeRuntime build(Function<NodeId, Seams> seams) {
             List<String> problems = new ArrayList<>();
             checkPresent(problems, "cluster", cluster);
             checkPresent(problems, "id", id);
@@ -467,11 +472,20 @@ public interface RaftNode extends AutoCloseable {
                         new NodeParts.Options(
                                 metrics, Map.copyOf(addressOverrides), List.copyOf(validators), rebuildState));
                 TransportChecks.warnOfLoweredSizes(parts, config);
-                return new NodeRuntime(parts, Seams.production(id, config.idleStrategy()), levels);
+                return new NodeRuntime(parts, seams.apply(id), levels);
             } catch (Throwable e) {
                 events.close(); // each logger already has a thread
                 throw e;
             }
+        }
+
+        /** Makes a replica of a {@link RaftHost}, which joins unless it is among the initial members. */
+        NodeRuntime buildHosted(Membership initial, Seams seams) {
+            voters.clear();
+            learners.clear();
+            initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
+            joins = id != null && !initial.contains(id);
+            return build(self -> seams);
         }
 
         private RaftConfig fitToTransport(List<String> problems, Transport transport) {
@@ -511,7 +525,7 @@ public interface RaftNode extends AutoCloseable {
             }
         }
 
-        private static void checkPresent(List<String> problems, String name, @Nullable Object value) {
+        static void checkPresent(List<String> problems, String name, @Nullable Object value) {
             if (value == null) {
                 problems.add(name + " is missing");
             }

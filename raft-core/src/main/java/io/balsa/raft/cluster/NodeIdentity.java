@@ -23,6 +23,11 @@ public record NodeIdentity(String cluster, NodeId node, long storeId) {
         }
     }
 
+    /** The cluster name under which one group of a multi-group cluster appears in files, status and log lines. */
+    public static String groupName(String cluster, int group) {
+        return cluster + "." + group;
+    }
+
     @Override
     public boolean equals(Object other) { // a record's own would delay each start: ADR 37
         return other instanceof NodeIdentity that

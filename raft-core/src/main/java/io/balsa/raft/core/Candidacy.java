@@ -15,6 +15,8 @@ final class Candidacy {
     private final RaftLog log;
     private long heardLeaderNanos; // of any term; at first, when it started, as it may have heard one before that
     private boolean removed;
+    private boolean hasTurn; // granted by the host, to start elections
+    private boolean awaitsTurn;
     private boolean hasTried; // to be elected, since it heard a leader
     private int defeats; // in elections, since it heard a leader
     private boolean hurries; // to ask if it could be elected
@@ -24,7 +26,7 @@ final class Candidacy {
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
-        heardLeaderNanos = core.nowNanos();
+heardLeaderNanos = core.nowNanos();
     }
 
     /** A leader of the current term was heard. */
@@ -34,6 +36,7 @@ final class Candidacy {
         hasTried = false;
         defeats = 0;
         hurries = false;
+        awaitsTurn = false;
         goneLeader = Optional.empty();
     }
 
@@ -131,6 +134,12 @@ final class Candidacy {
      * when it has asked whether it could win. Who is in a hurry always asks, as a leader may well be there.
      */
     void campaign() {
+        if (core.settings().options().hosted() && !hasTurn && !isOnlyVoter()) {
+            hurries = false;
+            awaitsTurn = true;
+            core.becomeFollower(null);
+            return;
+        }
         if ((core.settings().preVote() || isInHurry()) && !isOnlyVoter()) {
             core.become(new PreCandidate(core));
         } else {
@@ -171,6 +180,19 @@ final class Candidacy {
         return hurry(drawDeadline());
     }
 
+    boolean awaitsTurn() {
+        return awaitsTurn;
+    }
+
+    /** A turn begins like a start, with a short random pause: several hosts may grant theirs at the same moment. */
+    void allow(boolean now) {
+        hasTurn = now;
+if (hasTurn && awaitsTurn) {
+            awaitsTurn = false;
+            core.currentRole().onStarted();
+        }
+    }
+
     boolean isInHurry() {
         return hurries && core.nowNanos() - hurriesUntilNanos < 0;
     }
@@ -182,6 +204,7 @@ final class Candidacy {
 
     /** Waits for what becomes of an election. */
     void calmDown() {
+        awaitsTurn = false;
         hurries = false;
     }
 

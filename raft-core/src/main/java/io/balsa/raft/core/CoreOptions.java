@@ -12,6 +12,7 @@ package io.balsa.raft.core;
  *     {@link Input.SnapshotTaken} says otherwise
  * @param pieceBytes how large a piece of a snapshot is
  * @param snapshotBytesPerSecond how much of snapshots to send to one follower in a second; 0 if there is no limit
+ * @param hosted whether the server shares a host with other groups: it then campaigns in turns and caches no committed entries
  */
 public record CoreOptions(
         long leaseNanos,
@@ -20,7 +21,28 @@ public record CoreOptions(
         long catchUpNanos,
         long trailingEntries,
         int pieceBytes,
-        long snapshotBytesPerSecond) {
+        long snapshotBytesPerSecond,
+        boolean hosted) {
+
+    /** The options of a standalone server. */
+    public CoreOptions(
+            long leaseNanos,
+            long longestSyncNanos,
+            long silenceNanos,
+            long catchUpNanos,
+            long trailingEntries,
+            int pieceBytes,
+            long snapshotBytesPerSecond) {
+        this(
+                leaseNanos,
+                longestSyncNanos,
+                silenceNanos,
+                catchUpNanos,
+                trailingEntries,
+                pieceBytes,
+                snapshotBytesPerSecond,
+                false);
+    }
 
     /** No leases, no limits. */
     public static final CoreOptions DEFAULT =

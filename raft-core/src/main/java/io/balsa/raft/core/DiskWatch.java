@@ -23,6 +23,10 @@ final class DiskWatch {
         }
     }
 
+    boolean isIdle() {
+        return unfinished.isEmpty() && !full;
+    }
+
     void room(boolean there) {
         full = !there;
     }

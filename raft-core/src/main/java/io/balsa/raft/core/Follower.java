@@ -14,6 +14,7 @@ import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class Follower extends Role {
     private @Nullable NodeId leader;
     private boolean leaderGone; // as far as this server can tell
     private long lastHeardNanos;
+    private long round; // the highest of the heartbeats received
     private long electionDeadlineNanos;
     private long verifiedIndex; // up to here the log is known to be the leader's
 
@@ -51,7 +53,7 @@ final class Follower extends Role {
     boolean hearsLeader() {
         return leader != null
                 && !leaderGone
-                && core.nowNanos() - lastHeardNanos < core.settings().electionTimeoutNanos();
+                && (core.isQuiescent() || core.nowNanos() - lastHeardNanos < core.settings().electionTimeoutNanos());
     }
 
     @Override
@@ -198,6 +200,7 @@ final class Follower extends Role {
         if (log.isMending()) {
             askForWhatWasLost(request.from());
         }
+        round = Math.max(round, request.round());
     }
 
     /**
@@ -241,6 +244,24 @@ final class Follower extends Role {
     public void onTimeoutNow(TimeoutNow request) {
         if (request.from().equals(leader) && core.candidacy().isOpenToTransfer()) {
             core.becomeCandidate(true);
+        }
+    }
+
+    @Override
+    boolean canQuiesce(Set<NodeId> followers) {
+        return leader != null && !leaderGone && reads.isEmpty();
+    }
+
+    @Override
+    long heartbeatRound() {
+        return round;
+    }
+
+    @Override
+    void onHostContact(NodeId peer, long nanos) {
+        if (peer.equals(leader) && nanos - lastHeardNanos > 0) {
+            electionDeadlineNanos += nanos - lastHeardNanos;
+            lastHeardNanos = nanos;
         }
     }
 

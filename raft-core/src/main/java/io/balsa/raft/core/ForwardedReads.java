@@ -65,6 +65,10 @@ final class ForwardedReads {
         });
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     void failAll() {
         waiting.values().forEach(read -> core.tell(new Notice.ReadFailed(read.read, Notice.Refusal.NOT_LEADER)));
         waiting.clear();

@@ -9,6 +9,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** Everything that can happen to a server. Whoever replays the same inputs gets the same run. */
 public sealed interface Input {
@@ -228,6 +229,30 @@ public sealed interface Input {
         }
     }
 
+    /** An input that only the replicas of a multi-group host get. */
+    sealed interface FromHost extends Input {
+        @Override
+        default void dispatch(Handler handler) {
+            handler.onFromHost(this);
+        }
+    }
+
+    /** Stops the heartbeat and election timers. Leases and the promises behind them run on. */
+    record Quiesced() implements FromHost {}
+
+    /**
+     * Restarts the timers.
+     *
+     * @param silentNanos for each peer that was quiescent too, the time since its host was heard
+     */
+    record Resumed(SortedMap<NodeId, Long> silentNanos) implements FromHost {}
+
+    /** Begins or ends the server's turn to start elections. A hosted server starts without one. */
+    record ElectionsAllowed(boolean allowed) implements FromHost {}
+
+    /** The shared log needs the space of the trailing entries that the newest snapshot covers. */
+    record SpaceNeeded() implements FromHost {}
+
     /** One method for each kind of input. */
     interface Handler {
         /** See {@link Started}. */
@@ -283,5 +308,8 @@ public sealed interface Input {
 
         /** See {@link WindowChanged}. */
         void onWindowChanged(WindowChanged input);
+
+        /** See {@link FromHost}. */
+        void onFromHost(FromHost input);
     }
 }

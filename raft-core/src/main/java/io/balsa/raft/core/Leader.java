@@ -17,6 +17,7 @@ import io.balsa.raft.storage.EntryRun;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Takes proposals and reads, replicates, and decides what is committed (section 3.5, 3.6, 6.4). */
@@ -40,7 +41,7 @@ final class Leader extends Role {
         commitment = new Commitment(core);
         reads = new ReadQueue(core);
         quota = new ProposalQuota(core.settings().maxUncommittedBytes());
-        lease = new Lease(core.settings().options().leaseNanos());
+        lease = new Lease(core.settings().options());
         transfer = new Transfer(core, replicator, lease);
         changer = new MembershipChanger(core, this);
         stores = new StoreKeeper(core, this);
@@ -319,6 +320,34 @@ final class Leader extends Role {
             core.tell(new Notice.ReadReady(read.id(), read.index()));
         } else {
             core.send(new ReadReply(core.currentTerm(), core.self(), read.reader(), read.id(), read.index()));
+        }
+    }
+
+    // --- quiescence ---
+
+    @Override
+    boolean canQuiesce(Set<NodeId> followers) {
+        return !reads.isInRound()
+                && !transfer.isUnderWay()
+                && changer.isFree()
+                && stores.isSettled()
+                && replicator.followers().stream().noneMatch(Progress::isLeaving)
+                && followers.stream().allMatch(id -> replicator.matchIndex(id) == log.lastIndex())
+                && Quorum.highestReached(
+                                log.membership(), id -> id.equals(core.self()) || followers.contains(id) ? 1 : 0)
+                        == 1;
+    }
+
+    @Override
+    long heartbeatRound() {
+        return round;
+    }
+
+    @Override
+    void onHostContact(NodeId peer, long nanos) {
+        Progress follower = replicator.follower(peer);
+        if (follower != null && nanos - follower.lastHeardNanos() > 0) {
+            follower.heard(nanos);
         }
     }
 

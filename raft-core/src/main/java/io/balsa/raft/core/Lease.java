@@ -8,18 +8,20 @@ package io.balsa.raft.core;
 final class Lease {
 
     private static final int ROUNDS = 4096; // as many are under way if each duty cycle brings reads
+    private static final int HOSTED_ROUNDS = 64; // beyond these, a read falls back to a quorum round
 
     private final long nanos;
-    private final long[] sentNanos = new long[ROUNDS];
+    private final long[] sentNanos;
     private boolean given; // away
 
-    Lease(long nanos) {
-        this.nanos = nanos;
+    Lease(CoreOptions options) {
+        nanos = options.leaseNanos();
+        sentNanos = new long[nanos == 0 ? 1 : options.hosted() ? HOSTED_ROUNDS : ROUNDS];
     }
 
     /** A round of heartbeats is being sent. */
     void roundBegins(long round, long nowNanos) {
-        sentNanos[(int) (round % ROUNDS)] = nowNanos;
+        sentNanos[(int) (round % sentNanos.length)] = nowNanos;
     }
 
     /** The leader has asked another server to lead, which may happen at any time from now on, in this term for good. */
@@ -37,12 +39,12 @@ final class Lease {
         return nanos > 0
                 && !given
                 && confirmed > 0
-                && latest - confirmed < ROUNDS
+                && latest - confirmed < sentNanos.length
                 && nowNanos - untilNanos(confirmed) < 0;
     }
 
     /** Until when it holds, by the round that a quorum has answered. */
     long untilNanos(long confirmed) {
-        return sentNanos[(int) (confirmed % ROUNDS)] + nanos;
+        return sentNanos[(int) (confirmed % sentNanos.length)] + nanos;
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * and do it. Many inputs may be stepped before one Ready is taken: that is batching. Not safe for use by several threads.
  */
 public final class RaftCore implements Input.Handler {
+
+    private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day: there is always a deadline
 
     private final NodeId self;
     private final long storeId;
@@ -38,6 +41,7 @@ public final class RaftCore implements Input.Handler {
     private HardState hardState;
     private boolean hardStateUnwritten;
     private Role role;
+    private boolean quiescent;
     private long nowNanos;
     private long lastNumber; // of the Ready that was taken last
 
@@ -133,11 +137,15 @@ public final class RaftCore implements Input.Handler {
                 outbox.takeNotices(),
                 new Ready.Standing(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
         disk.given(ready, nowNanos);
+        evictIfHosted();
         return ready;
     }
 
     /** When {@link Input.TimePassed} is due at the latest, on the clock of {@link Input.TimePassed#nowNanos}. */
     public long nextDeadlineNanos() {
+        if (quiescent) {
+            return nowNanos + QUIESCENT_NANOS;
+        }
         return disk.earlierDeadline(nowNanos, successors.earlierDeadline(role.deadlineNanos()));
     }
 
@@ -213,7 +221,52 @@ public final class RaftCore implements Input.Handler {
         return log.durableIndex();
     }
 
+    /** Whether the timers are stopped: see {@link Input.Quiesced}. */
+    public boolean isQuiescent() {
+        return quiescent;
+    }
+
+    /** Whether nothing waits for a timer. A leader needs a quorum among these followers, and all of them up to date. */
+    public boolean canQuiesce(Set<NodeId> followers) {
+        return log.commitIndex() == log.lastIndex()
+                && log.durableIndex() == log.lastIndex()
+                && !log.isMending()
+                && disk.isIdle()
+                && role.canQuiesce(followers);
+    }
+
+    /** The latest heartbeat round that this server sent as leader, or received as follower. */
+    public long heartbeatRound() {
+        return role.heartbeatRound();
+    }
+
+    /** Whether an election is due but {@linkplain Input.ElectionsAllowed not allowed} yet. */
+    public boolean awaitsElectionTurn() {
+        return candidacy.awaitsTurn();
+    }
+
     // --- what happens ---
+
+    @Override
+    public void onFromHost(Input.FromHost input) {
+        if (input instanceof Input.Quiesced) {
+            quiescent = true;
+        } else if (input instanceof Input.Resumed resumed) {
+            quiescent = false;
+            resumed.silentNanos().forEach((peer, silence) -> role.onHostContact(peer, nowNanos - silence));
+        } else if (input instanceof Input.ElectionsAllowed turn) {
+            candidacy.allow(turn.allowed());
+        } else if (input instanceof Input.SpaceNeeded) {
+            snapshots.dropTrailing();
+        }
+    }
+
+    /** Thousands of caches would not fit. A lagging follower is served from the storage instead. */
+    private void evictIfHosted() {
+        if (settings.options().hosted()) {
+            log.evictCommitted();
+        }
+    }
 
     @Override
     public void onStarted(Input.Started input) {
@@ -224,7 +277,9 @@ public final class RaftCore implements Input.Handler {
     public void onTimePassed(Input.TimePassed input) {
         assert input.nowNanos() - nowNanos >= 0 : "time goes back from " + nowNanos + " to " + input.nowNanos();
         nowNanos = input.nowNanos();
-        role.onTimePassed();
+        if (!quiescent) {
+            role.onTimePassed();
+        }
     }
 
     @Override
@@ -242,6 +297,7 @@ public final class RaftCore implements Input.Handler {
         log.persisted(input.number());
         disk.persisted(input.number());
         role.onPersisted(input.number());
+        evictIfHosted();
     }
 
     @Override

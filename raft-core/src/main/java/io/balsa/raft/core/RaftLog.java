@@ -356,6 +356,11 @@ final class RaftLog {
         recent.trim(durableIndex);
     }
 
+    /** Drops cached entries that are durable and were handed to the state machine. */
+    void evictCommitted() {
+        recent.trim(Math.min(durableIndex, handedOutIndex), 0);
+    }
+
     boolean hasCommitted() {
         return commitIndex > handedOutIndex;
     }

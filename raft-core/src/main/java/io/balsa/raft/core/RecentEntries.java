@@ -51,6 +51,10 @@ final class RecentEntries {
 
     /** Lets go of the oldest entries while there are too many bytes, but of none above {@code durableIndex}. */
     void trim(long durableIndex) {
+        trim(durableIndex, maxBytes);
+    }
+
+    void trim(long durableIndex, long maxBytes) {
         int head = 0;
         while (bytes > maxBytes && head < runs.size() && runs.get(head).lastIndex() <= durableIndex) {
             bytes -= runs.get(head).sizeBytes();

@@ -19,6 +19,7 @@ import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a server does in one of the states of figure 3.3. Each role has only the data that mean something in it.
@@ -72,6 +73,17 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     }
 
     void onStarted() {}
+
+    boolean canQuiesce(Set<NodeId> followers) {
+        return false;
+    }
+
+    long heartbeatRound() {
+        return 0;
+    }
+
+    /** A quiescent peer's host worked at this time. That restarts timers, but confirms no round and renews no promise. */
+    void onHostContact(NodeId peer, long nanos) {}
 
     void onProposed(Input.Proposed input) {
         core.tell(new Notice.ProposalsRefused(input.batch(), 0, Notice.Refusal.NOT_LEADER));

@@ -59,6 +59,11 @@ final class Snapshots {
         }
     }
 
+    /** Compacts through the newest snapshot once, as after corruption. */
+    void dropTrailing() {
+        damagedIndex = Math.max(damagedIndex, log.restorableIndex());
+    }
+
     boolean isEmpty() {
         return piece.isEmpty();
     }

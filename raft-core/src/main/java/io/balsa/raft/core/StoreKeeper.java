@@ -39,6 +39,17 @@ final class StoreKeeper {
         return known;
     }
 
+    /** Whether no change waits only for time to pass. */
+    boolean isSettled() {
+        return hasWaited()
+                || log.membership().voters().stream()
+                        .allMatch(id -> log.membership().storeOf(id) != 0);
+    }
+
+    private boolean hasWaited() {
+        return core.nowNanos() - begunNanos >= 2 * core.settings().electionTimeoutNanos();
+    }
+
     private long storeOf(NodeId id) {
         if (id.equals(core.self())) {
             return core.storeId();
@@ -110,7 +121,7 @@ final class StoreKeeper {
             found += storeOf(id) != 0 ? 1 : 0;
         }
         int known = voters - unknown.size();
-        boolean waited = core.nowNanos() - begunNanos >= 2 * core.settings().electionTimeoutNanos();
+        boolean waited = hasWaited();
         boolean worthIt = found > 0 && (known + found == voters || (waited && known + found > voters / 2));
         return worthIt ? Optional.of(withKnownStores(membership)) : Optional.empty();
     }

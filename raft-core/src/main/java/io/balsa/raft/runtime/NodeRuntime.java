@@ -31,6 +31,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.consensus.FeatureCoordinator;
@@ -45,6 +46,7 @@ import io.balsa.raft.runtime.telemetry.LifecycleEvents;
 import io.balsa.raft.runtime.telemetry.Meter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.time.Duration;
 import java.util.List;
@@ -74,8 +76,8 @@ public final class NodeRuntime implements RaftNode {
         ENDED
     }
 
-    /** The first agent that failed, and why. */
-    private record Failure(Agent agent, Throwable cause) {}
+    /** The first agent that failed, and why; no agent if the host failed. */
+    private record Failure(@Nullable Agent agent, Throwable cause) {}
 
     private final NodeParts parts;
     private final Seams seams;
@@ -90,6 +92,7 @@ public final class NodeRuntime implements RaftNode {
     private final Termination terminated = new Termination();
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
     private volatile State state = State.NEW;
+    private volatile boolean halted;
     private volatile @Nullable RunningNode running;
 
     /** A node that does nothing before {@link #start}. */
@@ -143,7 +146,7 @@ public final class NodeRuntime implements RaftNode {
                         parts.cluster(),
                         stored.hardState().currentTerm(),
                         stored.last(),
-                        parts.config());
+                        seams.hosting().isPresent() ? "the settings of its host" : parts.config());
                 AddressReport.warnAtStart(parts, node.status());
                 running = node;
                 node.run(this::onFailure, this::onEnd);
@@ -170,7 +173,7 @@ public final class NodeRuntime implements RaftNode {
         failure.compareAndSet(null, new Failure(agent, cause));
         try {
             // Not only when it was just recorded: the scheduler calls again if reporting ran out of memory.
-            if (Objects.requireNonNull(failure.get()).agent.equals(agent)) {
+            if (agent.equals(Objects.requireNonNull(failure.get()).agent)) {
                 eventProbe.onStopped();
                 LOG.error(
                         "node={} cluster={} has stopped because its {} agent failed{}",
@@ -192,9 +195,12 @@ public final class NodeRuntime implements RaftNode {
 
     /** The failed agent waits a bounded time for the others, then reports termination, unless close is doing so. */
     private void onEnd(Agent agent) {
+        if (seams.hosting().isPresent()) {
+            return; // a shared thread must not wait; the host closes the node
+        }
         Failure first = failure.get();
         RunningNode node = running;
-        if (first == null || node == null || !first.agent.equals(agent) || state == State.ENDED) {
+        if (first == null || node == null || !agent.equals(first.agent) || state == State.ENDED) {
             return;
         }
         node.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
@@ -205,7 +211,7 @@ public final class NodeRuntime implements RaftNode {
     public void close() {
         // First, so that leader-only work stops before a successor starts its own.
         leadership.stop();
-        leadership.awaitDelivered(parts.config().closeTimeout().toNanos() / 2);
+        leadership.awaitDelivered(halted ? 0 : parts.config().closeTimeout().toNanos() / 2);
         end();
         // Outside the lock, because this runs user callbacks.
         terminated.complete(Optional.ofNullable(failure.get()).map(Failure::cause));
@@ -217,7 +223,7 @@ public final class NodeRuntime implements RaftNode {
             RunningNode node = running;
             if (before == State.RUNNING) {
                 events.stopping();
-                if (node != null && failure.get() == null) {
+                if (node != null && failure.get() == null && !halted) {
                     transferOnClose(node);
                 }
             }
@@ -264,6 +270,28 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public CompletableFuture<Void> terminated() {
         return terminated.await();
+    }
+
+    // --- for a multi-group host ---
+
+    /** Asks the agents to stop, without waiting. The node must still be closed. */
+    public void halt(Optional<Throwable> cause) {
+        halted = true;
+        cause.ifPresent(reason -> failure.compareAndSet(null, new Failure(null, reason)));
+        leadership.stop();
+        started().ifPresent(RunningNode::stop);
+    }
+
+    /** Asks the storage about corruption that the host has found. */
+    public void scrub() {
+        started().ifPresent(RunningNode::resumeScrubbing);
+    }
+
+    /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
+    public CompletableFuture<SnapshotInfo> compact() {
+        return ask(node -> snapshots()
+                .covering(node.status().appliedIndex())
+                .whenComplete((snapshot, cause) -> node.step(new Input.SpaceNeeded())));
     }
 
     // --- requests ---
@@ -391,7 +419,7 @@ public final class NodeRuntime implements RaftNode {
 
     @Override
     public ClientAddresses clientAddresses() {
-        return clients;
+        return seams.hosting().map(Hosting::clientAddresses).orElse(clients);
     }
 
     @Override
@@ -432,7 +460,9 @@ public final class NodeRuntime implements RaftNode {
 
     @Override
     public void pipelining(PipelineConfig config) {
-        requireRunning().step(new Input.WindowChanged(CoreTuning.window(config, parts.config())));
+        requireRunning()
+                .step(new Input.WindowChanged(CoreTuning.window(
+                        config, parts.config(), seams.hosting().isPresent())));
     }
 
     /** The node, running or stopped; empty if it was never started. */
@@ -508,7 +538,12 @@ public final class NodeRuntime implements RaftNode {
                     stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause()));
         }
         return new HealthCheck(status(), parts, node.watchdog())
-                .judge(metrics(), members(), divergences(), node.peerProblems());
+                .judge(
+                        meter.queues(status(), node.pendingBytes(), node.waitingReads()),
+                        members(),
+                        divergences(),
+                        node.peerProblems(),
+                        seams.hosting().flatMap(Hosting::stall));
     }
 
     @Override
@@ -526,6 +561,6 @@ public final class NodeRuntime implements RaftNode {
     }
 
     private boolean hasStopped() {
-        return state == State.ENDED || failure.get() != null;
+        return state == State.ENDED || halted || failure.get() != null;
     }
 }

@@ -17,6 +17,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -25,6 +26,7 @@ import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.ByteBudget;
+import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
@@ -80,6 +82,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,6 +107,7 @@ public final class RunningNode implements Transport.Receiver {
     private final Seams seams;
     private final NodeIdentity identity;
     private final ReadSlots readSlots;
+    private final Hosting.Budgets budgets;
     private final ByteBudget pendingBytes;
     private final Completer completer;
     private final StatusPublisher status;
@@ -171,11 +175,11 @@ public final class RunningNode implements Transport.Receiver {
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
-        pendingBytes = new ByteBudget(config.maxPendingBytes());
+        budgets = seams.hosting().map(Hosting::budgets).orElseGet(() -> Hosting.Budgets.of(config));
+        pendingBytes = budgets.pending();
         publisher = new SnapshotPublisher(identity, state.snapshot());
-        log = new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe());
-        load = new LoadAgent(
-                publisher, parts.storage(), seams.clock(), this::askForSnapshot, config.silenceThreshold());
+        log = new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe(), budgets.unsynced());
+        load = loadAgent();
         snapshots = snapshotAgent(group);
         quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
         replicated = new ReplicatedState(
@@ -198,7 +202,7 @@ public final class RunningNode implements Transport.Receiver {
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::usesStorage);
         features = new FeatureCoordinator(core, group, gate, peers, apply, completer, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
-        loader = new FollowerLoader(load, leadership, quarantine, this::step);
+        loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
         consensus = consensusAgent(core, sender, leadership);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
@@ -206,7 +210,7 @@ public final class RunningNode implements Transport.Receiver {
     private RaftCore core(StoredState state, SupportedLevels levels) {
         RaftCore core = new RaftCore(
                 parts.self(),
-                CoreTuning.of(parts.config()),
+                CoreTuning.of(parts.config(), seams.hosting().isPresent()),
                 state,
                 seams.random(),
                 seams.clock().nanoTime(),
@@ -252,6 +256,17 @@ public final class RunningNode implements Transport.Receiver {
         apply.snapshot(new CompletableFuture<>());
     }
 
+    private LoadAgent loadAgent() {
+        Optional<Duration> checks = seams.hosting().isPresent()
+                ? Optional.empty()
+                : Optional.of(parts.config().silenceThreshold());
+        return new LoadAgent(publisher, parts.storage(), seams.clock(), this::askForSnapshot, checks);
+    }
+
+    void resumeScrubbing() {
+        load.resumeScrubbing();
+    }
+
     private LocalSnapshots localSnapshots() {
         boolean copies = parts.stateMachine() instanceof DurableStateMachine machine && machine.takesFullSnapshots();
         SnapshotTrigger trigger = new SnapshotTrigger(
@@ -266,7 +281,7 @@ public final class RunningNode implements Transport.Receiver {
                 new AppliedPosition(state.founding(), state.founding().contains(parts.self()));
         return new ApplyAgent(
                 new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine),
-                new CommittedEntries(parts.config().maxPendingBytes()),
+                new CommittedEntries(budgets.committed()),
                 this::loadForApply,
                 completer,
                 pendingBytes,
@@ -419,7 +434,7 @@ public final class RunningNode implements Transport.Receiver {
 
     /** Queues the proposal; returns false if the byte budget is exhausted. */
     boolean propose(Proposal proposal) {
-        if (!pendingBytes.tryReserve(proposal.sizeBytes())) {
+        if (budgets.unsynced().isCrowdedOut() || !pendingBytes.tryReserve(proposal.sizeBytes())) {
             return false;
         }
         consensus.propose(proposal);
@@ -478,7 +493,7 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     List<MemberStatus> members() {
-        return members.read();
+        return members.read(peer -> seams.hosting().flatMap(host -> host.quiescentContact(peer)));
     }
 
     List<Divergence> divergences() {
@@ -497,6 +512,9 @@ public final class RunningNode implements Transport.Receiver {
         int size = payload.remaining();
         try {
             Message message = MessageCodec.decode(payload);
+            if (budgets.unsynced().isCrowdedOut() && message instanceof AppendEntries) {
+                return; // the host's disk is far behind; the leader retransmits
+            }
             if (group == Sender.GROUP && message.from().equals(from)) {
                 consensus.receive(Stamp.of(payload), message, size);
             } else {

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** How a node ended. Each caller gets a future of its own, which fails with the cause itself. Thread-safe. */
-final class Termination {
+public final class Termination {
 
     private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
     private final Waiters<Void> waiters = new Waiters<>();
 
-    CompletableFuture<Void> await() {
+    public CompletableFuture<Void> await() {
         CompletableFuture<Void> future = waiters.add();
         if (outcome.isDone()) {
             deliver(future);
@@ -19,7 +19,7 @@ final class Termination {
     }
 
     /** The first outcome counts. */
-    void complete(Optional<Throwable> failure) {
+    public void complete(Optional<Throwable> failure) {
         outcome.complete(failure);
         waiters.takeAll().forEach(this::deliver);
     }

@@ -201,6 +201,21 @@ public final class MemoryStorage implements Storage {
         close();
     }
 
+    synchronized Optional<Membership> initialMembership() {
+        return Optional.ofNullable(founding);
+    }
+
+    /** An empty store with this one's term and vote. */
+    synchronized MemoryStorage tombstone() {
+        if (isOpen || owner == null) {
+            throw new IllegalStateException("only a stored group that is closed can be deleted");
+        }
+        MemoryStorage empty = new MemoryStorage();
+        empty.writtenHardState = writtenHardState;
+        empty.syncedHardState = writtenHardState;
+        return empty;
+    }
+
     private void requireOpen() {
         if (!isOpen) {
             throw new IllegalStateException("the store is not open");

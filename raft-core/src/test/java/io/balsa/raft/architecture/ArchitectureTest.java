@@ -83,9 +83,10 @@ final class ArchitectureTest {
                             "core",
                             API)));
 
-    /** Allowed imports between the runtime's subpackages. Its root may import all of them; none may import the root. */
+    /** Allowed imports between the runtime's subpackages. Its root may import all but the host, which alone may import the root. */
     private static final Map<String, Set<String>> RUNTIME_MAY_SEE = Map.ofEntries(
             Map.entry("agent", Set.of()),
+            Map.entry("host", Set.of("root", "agent", "telemetry", "health")),
             Map.entry("request", Set.of("agent")),
             Map.entry("telemetry", Set.of("agent")),
             Map.entry("health", Set.of("agent")),
@@ -126,7 +127,9 @@ final class ArchitectureTest {
                     : layer.mayOnlyAccessLayers(allowed.getValue().toArray(String[]::new));
         }
 
-        layers.ensureAllClassesAreContainedInArchitectureIgnoring(not(resideInAPackage(runtime + "..")))
+        layers.whereLayer("host")
+                .mayNotBeAccessedByAnyLayer()
+                .ensureAllClassesAreContainedInArchitectureIgnoring(not(resideInAPackage(runtime + "..")))
                 .check(classes);
     }
 
@@ -346,10 +349,9 @@ final class ArchitectureTest {
 
     /** The one arrow that points up. A lambda in the builder is a method of it; only an inner class has its own name. */
     private static DescribedPredicate<JavaClass> theBuilder() {
-        String builder = ROOT + ".RaftNode$Builder";
         return describe(
-                "RaftNode.Builder",
-                type -> type.getName().equals(builder) || type.getName().startsWith(builder + "$"));
+                "the builder of a node or host",
+                type -> type.getName().matches(ROOT + "[.]Raft(Node|Host)[$]Builder([$].*)?"));
     }
 
     private static String packageOf(String name) {

@@ -9,6 +9,14 @@ public interface Agent {
     /** The suffix of the thread's name. */
     String name();
 
+    /** Does the part of the next duty cycle that precedes a sync, so that many agents can share one. Calling it is optional. */
+    default void prepare() {}
+
+    /** Whether the next duty cycle may take much longer than usual. */
+    default boolean expectsLongCycle() {
+        return false;
+    }
+
     /** Runs one duty cycle and returns the amount of work done; 0 if idle. */
     int doWork();
 

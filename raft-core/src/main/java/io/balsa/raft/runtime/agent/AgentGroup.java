@@ -68,6 +68,16 @@ public final class AgentGroup {
         }
 
         @Override
+        public void prepare() {
+            agent.prepare();
+        }
+
+        @Override
+        public boolean expectsLongCycle() {
+            return agent.expectsLongCycle();
+        }
+
+        @Override
         public boolean hasWork() {
             return agent.hasWork();
         }

@@ -1,31 +1,81 @@
 package io.balsa.raft.runtime.agent;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** A limit on queued bytes. Thread-safe. */
+/** A limit on queued bytes, optionally a share of a larger one. Thread-safe. */
 public final class ByteBudget {
 
+    /** The last quarter of a shared budget is kept for shares that hold less than this. */
+    private static final long LIGHT_USE_BYTES = 64 << 10;
+
+    private static final long DETACHED = Long.MIN_VALUE / 2;
+
     private final long limit;
+    private final @Nullable ByteBudget parent;
     private final AtomicLong used = new AtomicLong();
 
     public ByteBudget(long limit) {
+        this(limit, null);
+    }
+
+    private ByteBudget(long limit, @Nullable ByteBudget parent) {
         this.limit = limit;
+        this.parent = parent;
+    }
+
+    /** A budget of a fraction of this one, whose bytes also count here. */
+    ByteBudget share(int divisor) {
+        return new ByteBudget(limit / divisor, this);
     }
 
     /** Reserves bytes if they fit, or if nothing is reserved. */
     public boolean tryReserve(long bytes) {
+        if (parent != null && (yieldsToOthers() || !parent.tryReserve(bytes))) {
+            return false;
+        }
         long before;
+        boolean fits;
         do {
             before = used.get();
-            if (before != 0 && before + bytes > limit) {
-                return false; // never reserved, so it cannot cause another refusal
-            }
-        } while (!used.compareAndSet(before, before + bytes));
-        return true;
+            fits = before == 0 || before + bytes <= limit;
+        } while (fits && !used.compareAndSet(before, before + bytes));
+        if (parent != null && (!fits || isDetached(before))) {
+            parent.release(bytes);
+        }
+        return fits;
+    }
+
+    private boolean yieldsToOthers() {
+        return parent != null && used.get() >= LIGHT_USE_BYTES && parent.isNearlyUsedUp();
+    }
+
+    /** Counts bytes that cannot be refused any more. */
+    public void add(long bytes) {
+        if (!isDetached(used.getAndAdd(bytes)) && parent != null) {
+            parent.add(bytes);
+        }
     }
 
     public void release(long bytes) {
-        used.addAndGet(-bytes);
+        add(-bytes);
+    }
+
+    /** Returns this share's bytes to the shared budget, and stops counting there. */
+    void detach() {
+        long held = used.getAndSet(DETACHED);
+        if (parent != null && !isDetached(held)) {
+            parent.release(held);
+        }
+    }
+
+    private static boolean isDetached(long count) {
+        return count < DETACHED / 2;
+    }
+
+    /** Whether the shared budget has no room for this share. */
+    public boolean isCrowdedOut() {
+        return parent != null && (yieldsToOthers() || parent.used() >= parent.limit);
     }
 
     /** Whether three quarters of it are taken. */
@@ -34,6 +84,7 @@ public final class ByteBudget {
     }
 
     public long used() {
-        return used.get();
+        long count = used.get();
+        return isDetached(count) ? 0 : count;
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.IdleStrategy;
 import io.balsa.raft.cluster.NodeId;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -9,8 +10,15 @@ import java.util.random.RandomGenerator;
  * A node's sources of nondeterminism, other than transport and storage. The simulator replaces them.
  *
  * @param random used by the consensus agent only, once the node is started
+ * @param hosting empty for a standalone node
  */
-public record Seams(Clock clock, RandomGenerator random, AgentScheduler scheduler, Probe probe) {
+public record Seams(
+        Clock clock, RandomGenerator random, AgentScheduler scheduler, Probe probe, Optional<Hosting> hosting) {
+
+    /** The seams of a standalone node. */
+    public Seams(Clock clock, RandomGenerator random, AgentScheduler scheduler, Probe probe) {
+        this(clock, random, scheduler, probe, Optional.empty());
+    }
 
     /** Seams without a probe. */
     public Seams(Clock clock, RandomGenerator random, AgentScheduler scheduler) {
@@ -19,7 +27,7 @@ public record Seams(Clock clock, RandomGenerator random, AgentScheduler schedule
 
     /** A copy with an additional probe. */
     public Seams withProbe(Probe another) {
-        return new Seams(clock, random, scheduler, new CompositeProbe(probe, another));
+        return new Seams(clock, random, scheduler, new CompositeProbe(probe, another), hosting);
     }
 
     /** The seams of production: the system's clock, a random seed, a thread for each agent. */

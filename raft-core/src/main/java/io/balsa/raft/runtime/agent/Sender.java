@@ -25,7 +25,7 @@ import java.util.function.Function;
 /** Encodes messages as frames and sends each in its lane. Thread-safe. */
 public final class Sender {
 
-    /** A node runs one Raft group; the number stands in every frame so that it can become many. */
+    /** The group of a standalone node. A host substitutes the real id. */
     public static final int GROUP = 0;
 
     private final Transport transport;

@@ -249,6 +249,7 @@ public final class ApplyAgent extends AbstractAgent {
         work += applyLoaded();
         work += database == null ? applyQueued(commitIndex) : applyTransaction(database, commitIndex);
         work += serveReads();
+        committed.releaseBefore(position.index() + 1);
         snapshots.poll(position, commitIndex - position.index(), pendingBytes.isNearlyUsedUp(), this::execute);
         return work;
     }
@@ -557,6 +558,11 @@ public final class ApplyAgent extends AbstractAgent {
     public long nanosToDeadline() {
         boolean polls = !quarantine.isImposed() && hasState();
         return polls ? snapshots.nanosToDeadline(position) : Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean expectsLongCycle() {
+        return restorer.isPending();
     }
 
     private boolean isAwaited() {

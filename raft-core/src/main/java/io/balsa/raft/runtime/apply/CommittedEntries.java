@@ -24,7 +24,11 @@ public final class CommittedEntries {
     private volatile long loadableIndex;
 
     public CommittedEntries(long maxBytes) {
-        budget = new ByteBudget(maxBytes);
+        this(new ByteBudget(maxBytes));
+    }
+
+    public CommittedEntries(ByteBudget budget) {
+        this.budget = budget;
     }
 
     /**
@@ -57,13 +61,20 @@ public final class CommittedEntries {
         return Math.min(committed, loadableIndex);
     }
 
-    /** The part that has the entry at {@code index}; null if it is to be loaded. Called by the apply agent. */
-    @Nullable
-    Part at(long index) {
-        waiting.addAll(queued.takeAll());
+    /** Frees the applied parts, which an idle node would otherwise keep. Called by the apply agent. */
+    void releaseBefore(long index) {
+        if (!queued.isEmpty()) {
+            waiting.addAll(queued.takeAll());
+        }
         while (!waiting.isEmpty() && waiting.peek().lastIndex < index) {
             budget.release(waiting.remove().run.sizeBytes());
         }
+    }
+
+    /** The part that has the entry at {@code index}; null if it is to be loaded. Called by the apply agent. */
+    @Nullable
+    Part at(long index) {
+        releaseBefore(index);
         Part first = waiting.peek();
         return first == null || first.run.firstIndex() > index ? null : first;
     }

@@ -21,6 +21,7 @@ import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drives the consensus core, which no other agent touches. Each duty cycle steps all queued inputs and passes the
@@ -39,6 +40,8 @@ public final class ConsensusAgent extends AbstractAgent {
     private final ConsensusMonitor monitor;
     private final FeatureCoordinator features;
     private final ByteBudget inboxBytes;
+    private final @Nullable Quiescence quiescence; // only on a multi-group host, like the next
+    private final @Nullable ElectionGate elections;
     private final Inbox<Input> inputs = new Inbox<>();
     private final ProposalBatcher batching;
     private final Inbox<Arrived> frames = new Inbox<>();
@@ -70,7 +73,15 @@ public final class ConsensusAgent extends AbstractAgent {
         this.router = router;
         this.monitor = monitor;
         this.features = features;
-        this.inboxBytes = new ByteBudget(config.maxInboxBytes());
+        this.inboxBytes = seams.hosting()
+                .map(host -> host.budgets().inbox())
+                .orElseGet(() -> new ByteBudget(config.maxInboxBytes()));
+        this.quiescence = seams.hosting()
+                .map(host -> new Quiescence(core, host, config, this::stepCore))
+                .orElse(null);
+        this.elections = seams.hosting()
+                .map(host -> new ElectionGate(core, host, this::stepCore))
+                .orElse(null);
         this.batching = new ProposalBatcher(config.batching(), requests.callbacks());
         this.reads = new ReadBatcher(requests.callbacks());
         inputs.put(new Input.Started());
@@ -162,6 +173,9 @@ public final class ConsensusAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: all requests have failed
         }
+        if (quiescence != null) {
+            quiescence.takeSignals();
+        }
         List<Input> done = inputs.takeAll();
         List<Arrived> arrived = frames.takeAll();
         // Read the clock after the inboxes. Otherwise a pause in between would backdate messages, and a promise timed
@@ -178,6 +192,7 @@ public final class ConsensusAgent extends AbstractAgent {
         work += dispatchReady(nowNanos);
         work += stepFeatures(nowNanos);
         router.poll(nowNanos);
+        pollHost(nowNanos);
         if (monitor.poll(nowNanos)) {
             dispatcher.releaseSnapshots(core);
             monitor.checkAgents(nowNanos).ifPresent(this::put);
@@ -216,7 +231,24 @@ public final class ConsensusAgent extends AbstractAgent {
         return dispatchReady(nowNanos);
     }
 
+    private void pollHost(long nowNanos) {
+        if (quiescence != null && elections != null) {
+            elections.poll();
+            quiescence.poll(router.isSettled());
+            if (core.isQuiescent()) {
+                router.poll(nowNanos); // lets it release memory
+            }
+        }
+    }
+
     private void step(Input input) {
+        if (quiescence != null) {
+            quiescence.beforeStep(input);
+        }
+        stepCore(input);
+    }
+
+    private void stepCore(Input input) {
         probe.onStep(core, input);
         core.step(input);
     }
@@ -319,6 +351,7 @@ public final class ConsensusAgent extends AbstractAgent {
                 || !adminRequests.isEmpty()
                 || batching.hasWork()
                 || features.hasWork()
+                || (quiescence != null && quiescence.hasWork())
                 || router.hasWork();
     }
 
@@ -326,6 +359,7 @@ public final class ConsensusAgent extends AbstractAgent {
     public long nanosToDeadline() {
         long deadline = router.earlierDeadline(features.earlierDeadline(core.nextDeadlineNanos()));
         deadline = reads.earlierDeadline(batching.earlierDeadline(deadline));
+        deadline = quiescence == null ? deadline : quiescence.earlierDeadline(deadline);
         monitor.expectCycleBy(deadline);
         return Math.max(0, deadline - clock.nanoTime());
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.request.Leadership;
@@ -17,9 +18,16 @@ public final class FollowerLoader {
     private final Leadership leadership;
     private final Quarantine quarantine;
     private final Consumer<Input> consensus;
+    private final Optional<Hosting> hosting;
     private volatile long baseIndex;
 
-    public FollowerLoader(LoadAgent agent, Leadership leadership, Quarantine quarantine, Consumer<Input> consensus) {
+    public FollowerLoader(
+            LoadAgent agent,
+            Leadership leadership,
+            Quarantine quarantine,
+            Consumer<Input> consensus,
+            Optional<Hosting> hosting) {
+        this.hosting = hosting;
         this.agent = agent;
         this.leadership = leadership;
         this.quarantine = quarantine;
@@ -39,6 +47,10 @@ public final class FollowerLoader {
         if (wanted instanceof Load.Piece chunk
                 && !quarantine.allowsSnapshot(chunk.snapshot().index())) {
             consensus.accept(new Input.PieceLoaded(chunk, Optional.empty())); // diverged state must not spread
+        } else if (wanted instanceof Load.Piece chunk
+                && hosting.isPresent()
+                && !hosting.get().maySend(chunk)) {
+            consensus.accept(new Input.PieceLoaded(chunk, Optional.empty())); // the core retries later
         } else if (wanted instanceof Load.Piece chunk) {
             agent.load(chunk, data -> consensus.accept(new Input.PieceLoaded(chunk, data.map(SnapshotBytes::of))));
         } else if (wanted instanceof Load.Entries load) {

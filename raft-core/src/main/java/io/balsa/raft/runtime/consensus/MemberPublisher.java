@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Publishes the members and their replication progress. The consensus agent writes; any thread reads. */
 public final class MemberPublisher {
@@ -87,27 +88,29 @@ public final class MemberPublisher {
                 clock.nanoTime());
     }
 
-    /** In the order of their ids. */
-    public List<MemberStatus> read() {
+    /** In the order of their ids. A quiescent follower was last heard when its host was. */
+    public List<MemberStatus> read(Function<NodeId, Optional<Duration>> quiescentContact) {
         View now = view;
         SortedMap<NodeId, Member> all = new TreeMap<>();
         now.former.forEach(member -> all.put(member.id(), member));
         all.putAll(now.membership.members());
         List<MemberStatus> members = new ArrayList<>();
         for (Member member : all.values()) {
-            members.add(statusOf(member, now));
+            members.add(statusOf(member, now, quiescentContact.apply(member.id())));
         }
         return members;
     }
 
-    private MemberStatus statusOf(Member member, View now) {
+    private MemberStatus statusOf(Member member, View now, Optional<Duration> hostContact) {
         PeerProgress follower = now.followers.get(member.id());
         boolean own = member.id().equals(self);
         boolean leads = now.leader.isPresent() && now.leader.get().equals(self);
         Optional<Duration> contact = own ? Optional.of(Duration.ZERO) : Optional.empty();
         OptionalLong lag = own && leads ? OptionalLong.of(0) : OptionalLong.empty();
         if (follower != null) {
-            contact = Optional.of(Duration.ofNanos(follower.silentNanos() + (clock.nanoTime() - now.nanos)));
+            contact = hostContact.isPresent()
+                    ? hostContact
+                    : Optional.of(Duration.ofNanos(follower.silentNanos() + (clock.nanoTime() - now.nanos)));
             lag = OptionalLong.of(Math.max(0, now.lastIndex - follower.matchIndex()));
         }
         return new MemberStatus(

@@ -115,6 +115,10 @@ public final class NodeMessageRouter implements NodeMessage.Handler {
         }
     }
 
+    boolean isSettled() {
+        return divergence.isSettled();
+    }
+
     boolean hasWork() {
         return intake.hasReplies() || divergence.hasWork();
     }

@@ -72,6 +72,13 @@ final class DivergenceJudge {
         return divergences;
     }
 
+    /** Whether no verdict waits for a timeout or a confirmation. */
+    boolean isSettled() {
+        return suspects.isEmpty()
+                && (undecided.isEmpty() || saidUndecidable)
+                && (findings.isEmpty() || findings.values().stream().allMatch(Finding::confirmed));
+    }
+
     private void publishFindings() {
         divergences = findings.values().stream().map(Finding::divergence).toList();
     }

@@ -74,6 +74,11 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         return !arrived.isEmpty();
     }
 
+    /** Whether it can do without periodic polls. */
+    public boolean isSettled() {
+        return judge == null || (judge.isSettled() && !quarantine.isImposed());
+    }
+
     public boolean isInQuarantine() {
         return quarantine.isImposed();
     }
@@ -100,6 +105,9 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
             onLeaderChanged();
         } else {
             news.forEach(this::report);
+        }
+        while (core.isQuiescent() && kept.size() > 1) { // an idle group keeps little memory
+            kept.pollFirstEntry();
         }
         DivergenceJudge judging = judge;
         if (judging != null) {

@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** The rolling hash of applied entries and their results, reported at each checkpoint. Apply thread only. */
 public final class ResultHashes {
 
+    private static final ByteBuffer NO_PAYLOADS = ByteBuffer.allocate(0);
+
     private final int interval;
     private final Quarantine quarantine;
     private final Consumer<Checkpoint> checkpoints;
     private @Nullable HashWindow window; // null if switched off
     private @Nullable EntryRun run; // the last one that was hashed,
-    private ByteBuffer payloads = ByteBuffer.allocate(0); // and the one view of it that shows each payload in turn
+    private ByteBuffer payloads = NO_PAYLOADS; // and the one view of it that shows each payload in turn
     private long lastCheckpoint;
     private long lastCheckpointHash;
 
@@ -53,6 +55,10 @@ public final class ResultHashes {
         hashes.add(index, run.kind().code(), payload(run, index), result);
         if (hashes.isAtCheckpoint()) {
             report(hashes, index);
+        }
+        if (index == run.lastIndex()) { // an idle node must not keep its last run
+            this.run = null;
+            payloads = NO_PAYLOADS;
         }
     }
 

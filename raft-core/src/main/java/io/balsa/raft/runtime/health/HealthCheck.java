@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** One evaluation of a node's health, from its status, metrics and watchdog. */
 public final class HealthCheck {
@@ -37,7 +38,12 @@ public final class HealthCheck {
     }
 
     public RaftHealth judge(
-            RaftMetrics metrics, List<MemberStatus> members, List<Divergence> divergences, List<Problem> refusedPeers) {
+            RaftMetrics.Queues queues,
+            List<MemberStatus> members,
+            List<Divergence> divergences,
+            List<Problem> refusedPeers,
+            Optional<String> hostStall) {
+        hostStall.ifPresent(stall -> report(Kind.STALLED, stall));
         problems.addAll(refusedPeers);
         if (status.leader().isEmpty()) {
             report(Kind.NO_LEADER, "this server knows no leader");
@@ -50,14 +56,14 @@ public final class HealthCheck {
         if (status.diskFull()) {
             report(Kind.DISK_FULL, "the disk is full; commands are rejected until space is freed");
         }
-        Duration oldestWrite = parts.options().counts() ? metrics.queues().oldestWrite() : watchdog.currentWrite();
+        Duration oldestWrite = parts.options().counts() ? queues.oldestWrite() : watchdog.currentWrite();
         if (oldestWrite.compareTo(config.maxSyncDelay()) >= 0) {
             report(Kind.DISK_STALLED, "the disk has been stalled for " + oldestWrite.toMillis() + " ms");
         }
         for (Divergence divergence : divergences) {
             report(Kind.DIVERGED, "the state machine of " + divergence.server() + " has diverged: " + divergence);
         }
-        long toApply = metrics.queues().entriesToApply();
+        long toApply = queues.entriesToApply();
         if (toApply > MANY_ENTRIES) {
             report(Kind.BEHIND, toApply + " committed entries are not applied yet");
         }
@@ -72,7 +78,7 @@ public final class HealthCheck {
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));
         boolean ready = isMember && status.leader().isPresent() && toApply <= MANY_ENTRIES && !diverged;
-        return new RaftHealth(true, ready && !restoring && watchdog.canServe(), problems);
+        return new RaftHealth(true, ready && !restoring && watchdog.canServe() && hostStall.isEmpty(), problems);
     }
 
     private void checkPeer(MemberStatus member) {

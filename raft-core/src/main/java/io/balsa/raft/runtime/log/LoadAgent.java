@@ -49,14 +49,20 @@ public final class LoadAgent extends AbstractAgent {
      * Creates the agent.
      *
      * @param snapshot requests a snapshot to replace corrupt data
-     * @param silenceThreshold the longest that a deleted store may go unnoticed
+     * @param silenceThreshold the longest that a deleted store may go unnoticed; empty if the host checks it
      */
     public LoadAgent(
-            SnapshotPublisher publisher, Storage storage, Clock clock, Runnable snapshot, Duration silenceThreshold) {
+            SnapshotPublisher publisher,
+            Storage storage,
+            Clock clock,
+            Runnable snapshot,
+            Optional<Duration> silenceThreshold) {
         super("load");
         this.storage = storage;
         this.clock = clock;
-        this.checkIntervalNanos = Math.min(MAX_CHECK_INTERVAL_NANOS, silenceThreshold.toNanos());
+        this.checkIntervalNanos = silenceThreshold
+                .map(threshold -> Math.min(MAX_CHECK_INTERVAL_NANOS, threshold.toNanos()))
+                .orElse(Long.MAX_VALUE / 4);
         this.nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
         this.scrubber = new Scrubber(publisher, storage, clock, snapshot);
         this.chunks = new SnapshotChunkReader(storage);
@@ -87,6 +93,12 @@ public final class LoadAgent extends AbstractAgent {
                     .collect(Collectors.toUnmodifiableSet()));
             wake();
         }
+    }
+
+    /** Scrubs again after the storage said that there is nothing to scrub. Called by any thread. */
+    public void resumeScrubbing() {
+        scrubber.resume();
+        wake();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.balsa.raft.core.SnapshotWork;
 import io.balsa.raft.message.AfterSync;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
@@ -64,12 +65,20 @@ public final class LogAgent extends AbstractAgent {
     private final Sender sender;
     private final Consumer<Input> consensus;
     private final Probe probe;
+    private final ByteBudget unsynced;
     private final DiskSpaceMonitor diskSpace;
     private final Inbox<Write> writes = new Inbox<>();
     private List<Write> deferred = new ArrayList<>(); // while the disk is full; bounded by the core
 
-    public LogAgent(Storage storage, Sender sender, Consumer<Input> consensus, Clock clock, Probe probe) {
+    private final List<Write> written = new ArrayList<>(); // in this cycle, and not yet synced
+    private boolean dirty;
+    private boolean prepared;
+    private int taken;
+
+    public LogAgent(
+            Storage storage, Sender sender, Consumer<Input> consensus, Clock clock, Probe probe, ByteBudget unsynced) {
         super("log");
+        this.unsynced = unsynced;
         this.storage = storage;
         this.sender = sender;
         this.consensus = consensus;
@@ -79,6 +88,7 @@ public final class LogAgent extends AbstractAgent {
 
     /** Called by the consensus agent. The core bounds the unsynced bytes. */
     public void write(Ready ready) {
+        unsynced.add(bytesOf(ready.entries()));
         writes.put(new Write(
                 ready.number(),
                 ready.hardState(),
@@ -89,17 +99,49 @@ public final class LogAgent extends AbstractAgent {
         wake();
     }
 
+    private static long bytesOf(List<EntryRun> runs) {
+        long bytes = 0;
+        for (int i = 0; i < runs.size(); i++) {
+            bytes += runs.get(i).sizeBytes();
+        }
+        return bytes;
+    }
+
+    /** Writes as much of what is queued as fits. */
     @Override
-    public int doWork() {
+    public void prepare() {
+        prepared = true;
         List<Write> batch = writes.takeAll();
-        int work = batch.size();
+        taken = batch.size();
         if (!deferred.isEmpty()) {
             batch.forEach(this::defer);
             batch = diskSpace.isDue() ? deferred : List.of();
             deferred = batch.isEmpty() ? deferred : new ArrayList<>();
         }
-        if (!batch.isEmpty()) {
-            writeBatch(batch);
+        for (Write write : batch) {
+            if (deferred.isEmpty()) {
+                write(write, written);
+                dirty |= write.mustSync;
+            } else {
+                defer(write);
+            }
+        }
+    }
+
+    @Override
+    public int doWork() {
+        if (!prepared) {
+            prepare();
+        }
+        prepared = false;
+        int work = taken;
+        if (!written.isEmpty()) {
+            syncBatch(written);
+            for (Write write : written) {
+                unsynced.release(bytesOf(write.entries));
+            }
+            written.clear();
+            dirty = false;
         }
         if (diskSpace.poll(deferred.isEmpty())) {
             consensus.accept(new Input.RoomChanged(diskSpace.hasRoom()));
@@ -131,18 +173,7 @@ public final class LogAgent extends AbstractAgent {
         return first;
     }
 
-    /** Writes as much of the batch as fits, with one sync. */
-    private void writeBatch(List<Write> batch) {
-        List<Write> done = new ArrayList<>();
-        boolean dirty = false;
-        for (Write write : batch) {
-            if (deferred.isEmpty()) {
-                write(write, done);
-                dirty |= write.mustSync;
-            } else {
-                defer(write);
-            }
-        }
+    private void syncBatch(List<Write> done) {
         if (dirty) {
             storage.sync();
             reportDurable(done);

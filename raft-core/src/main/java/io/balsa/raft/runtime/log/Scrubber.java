@@ -13,7 +13,7 @@ final class Scrubber {
     private final Clock clock;
     private final Runnable snapshot;
     private long nextNanos;
-    private boolean ended; // there is nothing to scrub
+    private volatile boolean ended; // there is nothing to scrub
     private String reported = "";
 
     /** @param snapshot requests a snapshot; called repeatedly until the corruption is gone */
@@ -32,9 +32,13 @@ final class Scrubber {
         }
         Scrub step = storage.scrub();
         ended = step.pauseNanos() == Long.MAX_VALUE;
-        nextNanos = clock.nanoTime() + step.pauseNanos();
+        nextNanos = clock.nanoTime() + (step.pauseNanos() == Long.MAX_VALUE ? 0 : step.pauseNanos());
         step.damage().ifPresentOrElse(this::onCorruption, this::onSound);
         return 1;
+    }
+
+    void resume() {
+        ended = false;
     }
 
     private void onCorruption(Scrub.Damage damage) {

@@ -2,23 +2,32 @@ package io.balsa.raft.runtime.telemetry;
 
 import io.balsa.raft.metrics.Latencies;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
-/** A lock-free, fixed-size latency histogram with eight buckets per power of two, accurate to 7 %. */
+/** A lock-free, latency histogram with eight buckets per power of two, accurate to 7 %. */
 final class Histogram {
 
     private static final int BITS = 3;
     private static final int PER_POWER = 1 << BITS;
     private static final int BUCKETS = (Long.SIZE - BITS) * PER_POWER;
 
-    private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
+    // A row for each power of two, allocated on first use.
+    private final AtomicReferenceArray<@Nullable AtomicLongArray> rows =
+            new AtomicReferenceArray<>(BUCKETS / PER_POWER);
     private final LongAdder sumNanos = new LongAdder();
 
     /** Records {@code count} samples of this duration. */
     void record(long nanos, long count) {
         long time = Math.max(0, nanos);
-        counts.getAndAdd(bucketOf(time), count);
+        int bucket = bucketOf(time);
+        if (rows.get(bucket / PER_POWER) == null) {
+            rows.compareAndSet(bucket / PER_POWER, null, new AtomicLongArray(PER_POWER));
+        }
+        Objects.requireNonNull(rows.get(bucket / PER_POWER)).getAndAdd(bucket % PER_POWER, count);
         sumNanos.add(time * count);
     }
 
@@ -44,7 +53,8 @@ final class Histogram {
         long[] now = new long[BUCKETS];
         long total = 0;
         for (int i = 0; i < BUCKETS; i++) {
-            now[i] = counts.get(i);
+            AtomicLongArray row = rows.get(i / PER_POWER);
+            now[i] = row == null ? 0 : row.get(i % PER_POWER);
             total += now[i];
         }
         if (total == 0) {

@@ -112,6 +112,10 @@ public final class Meter implements Probe {
             if (message.message() instanceof HeartbeatReply reply) {
                 onReply(reply);
             }
+        } else if (input instanceof Input.Quiesced) {
+            toCommit.shrink();
+            toApply.shrink();
+            toWrite.shrink();
         }
     }
 
@@ -230,16 +234,21 @@ public final class Meter implements Probe {
                 new RaftMetrics.Snapshots(
                         takeTime.read().count(), snapshotsReceived.sum(), takeTime.read(), restoreTime.read()),
                 new RaftMetrics.Messages(sent.sum(), received.sum()),
-                new RaftMetrics.Queues(
-                        commandBytes,
-                        waitingReads,
-                        status.commitIndex() - status.appliedIndex(),
-                        Duration.ofNanos(toWrite.oldestNanos(nowNanos))),
+                queues(status, commandBytes, waitingReads),
                 members.stream()
                         .filter(member -> !member.id().equals(status.identity().node()))
                         .map(member -> new RaftMetrics.Peer(
                                 member.id(), member.lag(), Optional.ofNullable(roundTrips.get(member.id()))))
                         .toList());
+    }
+
+    /** The part that a health check needs. It reads no histogram, because a host checks thousands of nodes. */
+    public RaftMetrics.Queues queues(RaftStatus status, long commandBytes, int waitingReads) {
+        return new RaftMetrics.Queues(
+                commandBytes,
+                waitingReads,
+                status.commitIndex() - status.appliedIndex(),
+                Duration.ofNanos(toWrite.oldestNanos(clock.nanoTime())));
     }
 
     private RaftMetrics.Commands readCommands(long nowNanos) {

@@ -25,6 +25,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.TracedStorage;
 import io.balsa.raft.runtime.TracedTransport;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.storage.EntryKind;
@@ -65,7 +66,8 @@ class LogAgentTest {
                 steps.add(input);
             },
             () -> nowNanos,
-            Probe.NONE);
+            Probe.NONE,
+            new ByteBudget(Long.MAX_VALUE));
 
     @BeforeEach
     void open() {

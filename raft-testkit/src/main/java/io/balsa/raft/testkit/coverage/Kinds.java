@@ -159,6 +159,11 @@ final class Kinds implements Input.Handler, Notice.Handler {
     }
 
     @Override
+    public void onFromHost(Input.FromHost input) {
+        throw new AssertionError("a standalone node got " + input);
+    }
+
+    @Override
     public void onAppended(Notice.Appended notice) {
         coverage.see(Mark.NOTICE_APPENDED);
     }

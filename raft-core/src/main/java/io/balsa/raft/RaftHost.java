@@ -1,0 +1,281 @@
+package io.balsa.raft;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.host.HostParts;
+import io.balsa.raft.runtime.host.HostRuntime;
+import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.transport.Transport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs replicas of many Raft groups on one set of threads, one transport, one log and one memory budget. Each replica is an
+ * ordinary {@link RaftNode} whose id is the host's. All replicas of a group must run on hosts, not as standalone nodes.
+ *
+ * <p><b>Threads.</b> All methods are thread-safe, and only {@link #start} and {@link #close} block. Futures complete on the host's
+ * threads, which callbacks must not block. A group's state machine is called by one thread at a time, but not always the same one.
+ *
+ * <p><b>Errors.</b> Invalid arguments throw at once. A future fails with a {@link GroupException} if the group's state forbids the
+ * request, and with a {@link NodeStoppedException} if the host is not running. A failure of a state machine stops its group; one of
+ * the shared log or transport stops the host.
+ */
+public interface RaftHost extends AutoCloseable {
+
+    /** Opens the storage, starts listening and starts every stored group. Fails as {@link RaftNode#start} does. */
+    void start();
+
+    /**
+     * Bootstraps a group. Call it once on each initial member, with the same membership. Never reuse an id for another group.
+     *
+     * @param group not negative
+     * @return the started replica; or an {@link IllegalArgumentException} if other groups know a member at a different address
+     */
+    CompletableFuture<RaftNode> create(int group, Membership initial);
+
+    /** Bootstraps a group of these voters: see {@link #create(int, Membership)}. */
+    default CompletableFuture<RaftNode> create(int group, Collection<Member> voters) {
+        return create(group, Membership.ofVoters(voters));
+    }
+
+    /** Starts an empty replica that waits until the group's leader adds this host: see {@link RaftNode.Builder#join}. */
+    CompletableFuture<RaftNode> join(int group, Collection<Member> seeds);
+
+    /**
+     * This host's replica of a group. Closing it stops it until {@link #restart} or the host's next start.
+     *
+     * @throws GroupException if the group is unknown, was deleted or could not be opened
+     */
+    RaftNode group(int group);
+
+    /** The ids of the groups stored on this host, including stopped ones. */
+    SortedSet<Integer> groups();
+
+    /** Stops a replica if it runs, and opens it again with a new state machine. */
+    CompletableFuture<RaftNode> restart(int group);
+
+    /** Deletes this host's replica and its data, provided that it knows that its removal from the group is committed. */
+    CompletableFuture<Void> delete(int group);
+
+    /**
+     * Deletes this host's replica whatever its state. Use it on every member to end a group, or on a replica that missed its
+     * removal. For a group that still counts on the replica, this is the loss of a disk.
+     */
+    CompletableFuture<Void> destroy(int group);
+
+    /**
+     * Transfers this host's surplus of leaderships to hosts that are live and not draining, respecting election priorities. Call it
+     * on every host to balance a cluster.
+     */
+    CompletableFuture<GroupResults> balanceLeaders();
+
+    /**
+     * Transfers all leaderships away, and excludes this host from balancing until {@link #endDrain} or a restart. The host still
+     * replicates and votes, and may win an election if another host fails.
+     */
+    CompletableFuture<GroupResults> drain();
+
+    /** Includes this host in balancing again. */
+    void endDrain();
+
+    /**
+     * Replaces a host with another in every group that this host leads, keeping its role and priority. The new host must first
+     * {@link #join} those groups. Call it on every host, and repeat it for groups that failed or changed their leader.
+     */
+    CompletableFuture<GroupResults> replaceHost(long oldId, long newId, String address);
+
+    /** The addresses at which this host and its peers serve clients. */
+    ClientAddresses clientAddresses();
+
+    /** Totals over all groups. */
+    HostStatus status();
+
+    /** The groups' problems, one of each kind. The host is ready if any group is, or if it has none. */
+    RaftHealth health();
+
+    /** This host's identity. The store id is 0 until the host is started. */
+    NodeIdentity identity();
+
+    /** Completes normally after {@link #close}, or exceptionally when a failure stops the host, which must then be closed. */
+    CompletableFuture<Void> terminated();
+
+    /** Closes all groups, the transport and the storage: see {@link RaftNode#close}. */
+    @Override
+    void close();
+
+    /** A builder for a host. */
+    static Builder builder() {
+        return new Builder();
+    }
+
+    /** Configures a replica each time it is opened. */
+    @FunctionalInterface
+    interface GroupSetup {
+
+        /**
+         * Sets a new state machine and any optional feature. The host sets cluster, id, members, storage, transport and config
+         * afterwards.
+         */
+        void configure(int group, RaftNode.Builder replica);
+    }
+
+    /** Builds a host. Not thread-safe. */
+    final class Builder {
+
+        private static final int MAX_THREADS = 256;
+        private static final int MAX_CLUSTER_LENGTH = NodeIdentity.MAX_CLUSTER_LENGTH
+                - NodeIdentity.groupName("", Integer.MAX_VALUE).length();
+
+        private final List<GroupSetup> setups = new ArrayList<>();
+        private @Nullable String cluster;
+        private @Nullable NodeId id;
+        private @Nullable HostStorage storage;
+        private @Nullable Transport transport;
+        private RaftConfig config = RaftConfig.defaults();
+        private IntConsumer deleteData = group -> {};
+        private IntPredicate dedicatedApplyThread = group -> false;
+        private int consensusThreads = 1;
+        private int applyThreads = 4;
+        private int maxSnapshots = 2;
+        private int maxElections = 256;
+
+        private Builder() {}
+
+        /** The name that all hosts share, up to 53 characters. Group 7 of "shop" is named "shop.7". Required. */
+        public Builder cluster(String cluster) {
+            this.cluster = Objects.requireNonNull(cluster, "cluster");
+            return this;
+        }
+
+        /** This host's id, which is its node id in every group. Required. */
+        public Builder id(long id) {
+            this.id = NodeId.of(id);
+            return this;
+        }
+
+        /** The storage of all groups. Required; the host owns and closes it. */
+        public Builder storage(HostStorage storage) {
+            this.storage = Objects.requireNonNull(storage, "storage");
+            return this;
+        }
+
+        /** The transport to other hosts. Required; the host owns and closes it. */
+        public Builder transport(Transport transport) {
+            this.transport = Objects.requireNonNull(transport, "transport");
+            return this;
+        }
+
+        /** The settings of all groups. The memory limits apply to the whole host, and one group may use a quarter of each. */
+        public Builder config(RaftConfig config) {
+            this.config = Objects.requireNonNull(config, "config");
+            return this;
+        }
+
+        /** Makes a new state machine each time a group is opened. This or {@link #groups} is required. */
+        public Builder stateMachines(IntFunction<? extends StateMachine> factory) {
+            Objects.requireNonNull(factory, "factory");
+            return groups((group, replica) -> replica.stateMachine(factory.apply(group)));
+        }
+
+        /** Adds a step that configures each replica. */
+        public Builder groups(GroupSetup setup) {
+            setups.add(Objects.requireNonNull(setup, "setup"));
+            return this;
+        }
+
+        /** Durably deletes a deleted group's application data. It is repeated at the next start until it has returned once. */
+        public Builder onDelete(IntConsumer deleteData) {
+            this.deleteData = Objects.requireNonNull(deleteData, "deleteData");
+            return this;
+        }
+
+        /** The threads that run consensus. Default 1, range 1 to 256. */
+        public Builder consensusThreads(int count) {
+            consensusThreads = count;
+            return this;
+        }
+
+        /** The threads that run state machines. A blocked group occupies one. Default 4, range 1 to 256. */
+        public Builder applyThreads(int count) {
+            applyThreads = count;
+            return this;
+        }
+
+        /** Selects groups that get an apply thread of their own, because they block or need a fixed thread. Default none. */
+        public Builder dedicatedApplyThread(IntPredicate groups) {
+            dedicatedApplyThread = Objects.requireNonNull(groups, "groups");
+            return this;
+        }
+
+        /** How many snapshots are written at once, and how many restored. Default 2, range 1 to 256. */
+        public Builder maxSnapshots(int count) {
+            maxSnapshots = count;
+            return this;
+        }
+
+        /** How many replicas campaign at once. Default 256, at least 1. */
+        public Builder maxElections(int count) {
+            maxElections = count;
+            return this;
+        }
+
+        /**
+         * Makes the host, which does nothing before {@link RaftHost#start}.
+         *
+         * @throws IllegalArgumentException if something is missing or wrong, with a line for each
+         */
+        public RaftHost build() {
+            List<String> problems = problems();
+            if (cluster == null || id == null || storage == null || transport == null || !problems.isEmpty()) {
+                throw new IllegalArgumentException("a host cannot be built:\n  " + String.join("\n  ", problems));
+            }
+            HostParts.Limits limits = new HostParts.Limits(
+                    consensusThreads, applyThreads, maxSnapshots, maxElections, dedicatedApplyThread);
+            HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(setups));
+            return new HostRuntime(
+                    new HostParts(cluster, id, storage, transport, config, replicas, deleteData, limits),
+                    Seams.production(id, config.idleStrategy()));
+        }
+
+        private List<String> problems() {
+            List<String> problems = new ArrayList<>();
+            RaftNode.Builder.checkPresent(problems, "cluster", cluster);
+            RaftNode.Builder.checkPresent(problems, "id", id);
+            RaftNode.Builder.checkPresent(problems, "storage", storage);
+            RaftNode.Builder.checkPresent(problems, "transport", transport);
+            RaftNode.Builder.checkPresent(problems, "stateMachines", setups.isEmpty() ? null : setups);
+            SettingChecks.range(
+                    problems, "the length of cluster", cluster == null ? 1 : cluster.length(), 1, MAX_CLUSTER_LENGTH);
+            SettingChecks.range(problems, "consensusThreads", consensusThreads, 1, MAX_THREADS);
+            SettingChecks.range(problems, "applyThreads", applyThreads, 1, MAX_THREADS);
+            SettingChecks.range(problems, "maxSnapshots", maxSnapshots, 1, MAX_THREADS);
+            SettingChecks.range(problems, "maxElections", maxElections, 1, Integer.MAX_VALUE);
+            return problems;
+        }
+
+        private static HostParts.Replicas replicas(
+                String cluster, NodeId id, RaftConfig config, List<GroupSetup> setups) {
+            return (group, initial, storage, transport, seams) -> {
+                RaftNode.Builder replica = RaftNode.builder();
+                setups.forEach(setup -> setup.configure(group, replica));
+                return replica.cluster(NodeIdentity.groupName(cluster, group))
+                        .id(id.value())
+                        .storage(storage)
+                        .transport(transport)
+                        .config(config)
+                        .buildHosted(initial, seams);
+            };
+        }
+    }
+}

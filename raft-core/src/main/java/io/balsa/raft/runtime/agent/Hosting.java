@@ -1,0 +1,104 @@
+package io.balsa.raft.runtime.agent;
+
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Load;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a replica gets from a multi-group host. A standalone node has none. Thread-safe. */
+public interface Hosting {
+
+    /** One group may use a host's byte limit divided by this. */
+    int GROUP_SHARE = 4;
+
+    /** Limits on queued bytes: proposals, peers' messages, committed entries, and entries that wait for the disk. */
+    record Budgets(ByteBudget pending, ByteBudget inbox, ByteBudget committed, ByteBudget unsynced) {
+
+        public static Budgets of(RaftConfig config) {
+            return new Budgets(
+                    new ByteBudget(config.maxPendingBytes()),
+                    new ByteBudget(config.maxInboxBytes()),
+                    new ByteBudget(config.maxPendingBytes()),
+                    new ByteBudget(2 * Math.min(config.logCacheBytes(), Long.MAX_VALUE / 2)));
+        }
+
+        /** One group's part of these. */
+        public Budgets share() {
+            return new Budgets(
+                    pending.share(GROUP_SHARE),
+                    inbox.share(GROUP_SHARE),
+                    committed.share(GROUP_SHARE),
+                    unsynced.share(GROUP_SHARE));
+        }
+
+        /** Returns what a stopped group still holds. */
+        public void detach() {
+            List.of(pending, inbox, committed, unsynced).forEach(ByteBudget::detach);
+        }
+    }
+
+    /** A quiescence message between two replicas. */
+    record Signal(Kind kind, long term, long lastIndex, long round) {
+
+        public static final Signal WAKE = new Signal(Kind.WAKE, 0, 0, 0);
+        public static final Signal ABSENT = new Signal(Kind.ABSENT, 0, 0, 0);
+
+        /** What a signal says. */
+public enum Kind {
+            /** The leader sends no heartbeat after this round. */
+            QUIESCE,
+            /** The follower has stopped its election timer. */
+            ACKNOWLEDGE,
+            /** The peer's replica or host has changed, so earlier signals no longer hold. */
+            WAKE,
+            /** The peer's host runs no replica of this group. */
+            ABSENT
+        }
+    }
+
+    Budgets budgets();
+
+    /** One directory serves all groups of the host. */
+    ClientAddresses clientAddresses();
+
+    /** Whether a signal is queued. */
+    boolean hasSignals();
+
+    /** Removes the latest signal of each peer. The host's own id carries its request to wake. */
+    Map<NodeId, Signal> takeSignals();
+
+    /** Sends a signal, best effort. */
+    void signal(NodeId peer, Signal signal);
+
+    /** Wakes the group's replicas on all other hosts, despite message loss. */
+    void wakePeers();
+
+    /** Whether beats travel both ways between the hosts. Any change of this queues a signal. */
+    boolean isLive(NodeId peer);
+
+    /** The time since the peer's host was last known to work. */
+    long silentNanos(NodeId peer);
+
+    /** Reports that the replica is quiescent together with these peers, or awake if empty. */
+    void onQuiescence(Optional<Set<NodeId>> peers);
+
+    /** For a peer that is quiescent with this replica, the time since its host was heard. */
+    Optional<Duration> quiescentContact(NodeId peer);
+
+    /** Whether it is this replica's turn to start elections. A change wakes its consensus agent. */
+    boolean mayCampaign();
+
+    /** Queues the replica for a turn, or ends its wait or turn. */
+    void wantsElection(boolean wanted);
+
+    /** Whether the limit on concurrent snapshot transfers allows this chunk. */
+    boolean maySend(Load.Piece chunk);
+
+    /** Why the host's shared threads cannot serve requests; empty if they can. */
+    Optional<String> stall();
+}

@@ -1,0 +1,276 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Queue;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs many agents round-robin on a few workers. The workers are agents themselves, so the simulator runs this code too. The
+ * queue and the timers hold each agent at most once.
+ */
+final class AgentPool {
+
+    private static final int MAX_PASS = 256;
+    private static final int MAX_JOINT_PASS = 4096;
+    private static final int MAX_LENT_PASS = 4;
+
+    /** Distant deadlines are rounded up to this, so that the heartbeats of many groups share a pass and a frame. */
+    private static final long TIMER_GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
+    private final Clock clock;
+    private final long originNanos;
+    private final List<Worker> workers = new ArrayList<>();
+    private final Queue<PooledAgent> ready = new ConcurrentLinkedQueue<>();
+    private final NavigableSet<PooledAgent> timers = new TreeSet<>(
+            Comparator.comparingLong((PooledAgent agent) -> agent.timerNanos).thenComparingLong(agent -> agent.number));
+    private final AtomicLong numbers = new AtomicLong();
+    private final ThreadLocal<Batch> batches = ThreadLocal.withInitial(Batch::new);
+    private volatile long firstTimerNanos = Long.MAX_VALUE;
+    private Consumer<Runnable> aroundPass = Runnable::run;
+    private boolean joint;
+    private @Nullable AgentPool longCycles;
+
+    private static final class Batch {
+        private boolean open;
+        private int queued;
+    }
+
+    AgentPool(String name, int size, Clock clock) {
+        this.clock = clock;
+        originNanos = clock.nanoTime();
+        for (int i = 1; i <= size; i++) {
+            workers.add(new Worker(size == 1 ? name : name + "-" + i));
+        }
+    }
+
+    /** Wraps each pass over the ready agents. Like the next two, call it before the workers start. */
+    void aroundPass(Consumer<Runnable> wrapper) {
+        aroundPass = wrapper;
+    }
+
+    /** Prepares all ready agents before it runs any, so that they share one sync. */
+    void prepareJointly() {
+        joint = true;
+    }
+
+    /** Hands cycles that are expected to be long to another pool. */
+    void runLongCyclesOn(AgentPool pool) {
+        longCycles = pool;
+    }
+
+    List<AbstractAgent> workers() {
+        return List.copyOf(workers);
+    }
+
+    /** Adds an agent, which first runs when it is woken. */
+    PooledAgent add(Agent agent, PooledAgent.Owner owner) {
+        return new PooledAgent(agent, owner, this, numbers.incrementAndGet());
+    }
+
+    void enqueue(PooledAgent agent) {
+        ready.add(agent);
+        Batch batch = batches.get();
+        if (batch.open) {
+            batch.queued++;
+        } else {
+            wakeWorker();
+        }
+    }
+
+    /** Runs an action and wakes a worker once for all agents that it queues. If they are few, this thread may run them. */
+    void batch(Runnable action, boolean mayLend) {
+        Batch batch = batches.get();
+        if (batch.open) {
+            action.run();
+            return;
+        }
+        batch.open = true;
+        batch.queued = 0;
+        try {
+            action.run();
+        } finally {
+            batch.open = false;
+            if (mayLend && batch.queued > 0 && batch.queued <= MAX_LENT_PASS && !workers.get(0).busy) {
+                workers.get(0).runNow();
+            } else if (batch.queued > 0) {
+                wakeWorker();
+            }
+        }
+    }
+
+    private void wakeWorker() {
+        for (Worker worker : workers) {
+            if (!worker.busy) {
+                worker.wake();
+                return;
+            }
+        }
+    }
+
+    /** Keeps an earlier timer, so a deadline that is postponed all the time costs nothing. */
+    void setTimer(PooledAgent agent, long delayNanos) {
+        if (delayNanos > Long.MAX_VALUE / 2) {
+            return;
+        }
+        long due = elapsedNanos() + delayNanos;
+        if (delayNanos >= 8 * TIMER_GRID_NANOS) {
+            due += Math.floorMod(-due, TIMER_GRID_NANOS);
+        }
+        if (due >= agent.timerNanos) {
+            return;
+        }
+        boolean first;
+        synchronized (timers) {
+            timers.remove(agent);
+            agent.timerNanos = due;
+            timers.add(agent);
+            first = due < firstTimerNanos;
+            firstTimerNanos = timers.first().timerNanos;
+        }
+        if (first) {
+            wakeWorker(); // the calling worker may block in its next agent
+        }
+    }
+
+    void cancelTimer(PooledAgent agent) {
+        synchronized (timers) {
+            timers.remove(agent);
+            agent.timerNanos = Long.MAX_VALUE;
+            firstTimerNanos = timers.isEmpty() ? Long.MAX_VALUE : timers.first().timerNanos;
+        }
+    }
+
+    private void fireTimers() {
+        long nowNanos = elapsedNanos();
+        if (firstTimerNanos <= nowNanos) {
+            synchronized (timers) {
+                while (firstTimerNanos <= nowNanos) {
+                    PooledAgent due = timers.first();
+                    cancelTimer(due);
+                    due.wake();
+                }
+            }
+        }
+    }
+
+    private long elapsedNanos() {
+        return clock.nanoTime() - originNanos;
+    }
+
+    /** Reports slow agents to their owners, and returns for how long all workers have been stuck. For one sampling thread. */
+    long sampleStall(long nowNanos) {
+        long stuckNanos = Long.MAX_VALUE;
+        for (Worker worker : workers) {
+            stuckNanos = Math.min(stuckNanos, worker.sample(nowNanos));
+        }
+        return stuckNanos;
+    }
+
+    private final class Worker extends AbstractAgent {
+
+        private final List<PooledAgent> prepared = new ArrayList<>();
+        private volatile boolean busy;
+        private volatile @Nullable PooledAgent current;
+        private long sampledPosition;
+        private long sampledNanos;
+
+        Worker(String name) {
+            super(name);
+        }
+
+        @Override
+        public int doWork() {
+            busy = true;
+            try {
+                fireTimers();
+                if (ready.isEmpty()) {
+                    return 0;
+                }
+                aroundPass.accept(joint ? this::jointPass : this::pass);
+                return 1;
+            } finally {
+                current = null;
+                busy = false;
+            }
+        }
+
+        private void pass() {
+            for (int count = 0; count < MAX_PASS; count++) {
+                PooledAgent next = ready.poll();
+                if (next == null) {
+                    return;
+                }
+                if (workers.size() > 1 && !ready.isEmpty()) {
+                    wakeWorker(); // this agent may block
+                }
+                if (longCycles != null && next.agent.expectsLongCycle()) {
+                    longCycles.enqueue(next);
+                } else {
+                    enter(next).prepare();
+                    next.run();
+                }
+            }
+        }
+
+        private void jointPass() {
+            prepared.clear();
+            while (prepared.size() < MAX_JOINT_PASS && !ready.isEmpty()) {
+                PooledAgent next = ready.remove();
+                enter(next).prepare();
+                prepared.add(next);
+            }
+            prepared.forEach(agent -> enter(agent).run());
+            prepared.clear();
+        }
+
+        private PooledAgent enter(PooledAgent agent) {
+            Thread.interrupted(); // one group's interrupt must not close another's files
+            activity.step();
+            current = agent;
+            return agent;
+        }
+
+        long sample(long nowNanos) {
+            if (!activity.isBusyAt(sampledPosition)) {
+                sampledPosition = activity.position();
+                sampledNanos = nowNanos;
+                return 0;
+            }
+            PooledAgent slow = current;
+            if (slow != null) {
+                slow.owner.onSlow();
+            }
+            return nowNanos - sampledNanos;
+        }
+
+        @Override
+        public boolean hasWork() {
+            return !ready.isEmpty();
+        }
+
+        @Override
+        public long nanosToDeadline() {
+            long first = firstTimerNanos;
+            return first == Long.MAX_VALUE ? first : Math.max(0, first - elapsedNanos());
+        }
+
+        /** The host has stopped all agents by now, so the queue holds only their last cycles. */
+        @Override
+        protected void end() {
+            while (hasWork()) {
+                doWork();
+            }
+        }
+    }
+}

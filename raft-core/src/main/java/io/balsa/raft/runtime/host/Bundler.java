@@ -1,0 +1,150 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.Transport;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Packs the small frames of all groups into one frame per peer, lane and pass. Thread-safe.
+ *
+ * <p>A bundle travels as group {@value #GROUP}. It is a sequence of records, big-endian: type (u8), group (i32), length (i32) and
+ * that many bytes. A receiver skips types that it does not know.
+ */
+final class Bundler {
+
+    static final int GROUP = -1;
+    static final byte FRAME = 1;
+    static final byte SIGNAL = 2;
+    static final byte BEAT = 3;
+
+    private static final int HEADER_BYTES = 9;
+    private static final int MAX_BUNDLE_BYTES = 64 << 10;
+
+    /** Receives a bundle's records. */
+    @FunctionalInterface
+    interface Reader {
+        void onRecord(byte type, int group, ByteBuffer body);
+    }
+
+    private static final class Bundle {
+        private ByteBuffer bytes = ByteBuffer.allocate(256);
+    }
+
+    private final Transport transport;
+    private final int maxBytes;
+    private final Map<NodeId, Bundle> urgent = new TreeMap<>();
+    private final Map<NodeId, Bundle> entries = new TreeMap<>();
+    private boolean unflushed;
+
+    Bundler(Transport transport) {
+        this.transport = transport;
+        // Half the limit, because the limit may be the size of the lane's whole queue.
+        maxBytes = Math.min(
+                MAX_BUNDLE_BYTES,
+                Math.min(transport.maxFrameBytes(Lane.URGENT), transport.maxFrameBytes(Lane.ENTRIES)) / 2);
+    }
+
+    int maxRecordBytes() {
+        return maxBytes / 4;
+    }
+
+    /** Heartbeats travel as urgent: in their own lane, a bundle would replace the previous one. */
+    synchronized void send(NodeId to, int group, Frame frame) {
+        Lane lane = frame.lane() == Lane.HEARTBEAT ? Lane.URGENT : frame.lane();
+        int size = frame.sizeBytes();
+        if (lane != Lane.BULK && size <= maxRecordBytes()) {
+            ByteBuffer out = reserve(to, lane, size).put(FRAME).putInt(group).putInt(size);
+            for (ByteBuffer part : frame.parts()) {
+                out.put(out.position(), part, part.position(), part.remaining())
+                        .position(out.position() + part.remaining());
+            }
+            return;
+        }
+        Bundle earlier = lane == Lane.BULK ? null : bundlesOf(lane).get(to);
+        if (earlier != null) {
+            emit(to, lane, earlier); // keeps the lane's order
+        }
+        transport.send(to, new Frame(group, lane, frame.parts()));
+        unflushed = true;
+    }
+
+    synchronized void sendRecord(NodeId to, byte type, int group, ByteBuffer body) {
+        reserve(to, Lane.URGENT, body.remaining())
+                .put(type)
+                .putInt(group)
+                .putInt(body.remaining())
+                .put(body);
+    }
+
+    private Map<NodeId, Bundle> bundlesOf(Lane lane) {
+        return lane == Lane.URGENT ? urgent : entries;
+    }
+
+    private ByteBuffer reserve(NodeId to, Lane lane, int size) {
+        unflushed = true;
+        Bundle bundle = bundlesOf(lane).computeIfAbsent(to, id -> new Bundle());
+        if (bundle.bytes.position() + HEADER_BYTES + size > maxBytes) {
+            emit(to, lane, bundle);
+        }
+        if (bundle.bytes.remaining() < HEADER_BYTES + size) {
+            bundle.bytes = ByteBuffer.allocate(2 * (bundle.bytes.position() + HEADER_BYTES + size))
+                    .put(bundle.bytes.flip());
+        }
+        return bundle.bytes;
+    }
+
+    private void emit(NodeId to, Lane lane, Bundle bundle) {
+        if (bundle.bytes.position() > 0) {
+            transport.send(to, new Frame(GROUP, lane, List.of(copy(bundle.bytes.flip()))));
+            bundle.bytes.clear();
+        }
+    }
+
+    void flush() {
+        synchronized (this) {
+            if (!unflushed) {
+                return;
+            }
+            unflushed = false;
+            urgent.forEach((to, bundle) -> emit(to, Lane.URGENT, bundle));
+            entries.forEach((to, bundle) -> emit(to, Lane.ENTRIES, bundle));
+        }
+        transport.flush();
+    }
+
+    /** Frees the buffers of a former peer. */
+    synchronized void forget(NodeId peer) {
+        urgent.remove(peer);
+        entries.remove(peer);
+    }
+
+    /** Each record is copied, so that a cached entry does not keep a whole bundle in memory. */
+    static void read(ByteBuffer bundle, Reader reader) {
+        try {
+            while (bundle.hasRemaining()) {
+                byte type = bundle.get();
+                int group = bundle.getInt();
+                int size = bundle.getInt();
+                if (size < 0 || size > bundle.remaining()) {
+                    throw new BufferUnderflowException();
+                }
+                byte[] body = new byte[size];
+                bundle.get(body);
+                reader.onRecord(type, group, ByteBuffer.wrap(body));
+            }
+        } catch (BufferUnderflowException e) {
+            throw new MalformedMessageException("truncated record in a bundle", e);
+        }
+    }
+
+    private static ByteBuffer copy(ByteBuffer bytes) {
+        return ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+    }
+}

@@ -1,0 +1,332 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.GroupException;
+import io.balsa.raft.GroupException.Reason;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.storage.HostStorage;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens, restarts and deletes a host's replicas. It has a thread of its own, because these steps block, and because an interrupt
+ * of a caller's thread would close shared files. Any thread may submit requests and look groups up.
+ */
+final class GroupRegistry extends AbstractAgent {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+    private static final int MAX_REQUESTS = 1 << 16;
+
+    private record Request(int group, Runnable action, CompletableFuture<?> future) {}
+
+    /** A replica whose agents are ending, and the request that waits for that. */
+    private record Stopping(HostedGroup group, long deadlineNanos, Optional<Request> then) {}
+
+    private final HostResources host;
+    private final HostStorage storage;
+    private final Map<Integer, HostedGroup> groups = new ConcurrentHashMap<>();
+    private final Map<Integer, Throwable> unopened = new ConcurrentHashMap<>();
+    private final Queue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
+    private final Inbox<HostedGroup> failed = new Inbox<>();
+    private final Map<Integer, Stopping> stopping = new ConcurrentSkipListMap<>();
+    private volatile @Nullable NodeStoppedException refusal = new NodeStoppedException("the host was not started");
+
+    GroupRegistry(HostResources host) {
+        super("groups");
+        this.host = host;
+        storage = host.parts().storage();
+    }
+
+    /** Runs before this agent starts. A group that cannot be opened does not keep the others from running. */
+    void openStored() {
+        for (int id : storage.unfinishedDeletions()) {
+            isolate(id, "finish deleting", () -> finishDeletion(id));
+        }
+        for (int id : storage.groups()) {
+            isolate(id, "open", () -> reopen(id));
+        }
+        refusal = null;
+    }
+
+    private void isolate(int id, String verb, Runnable action) {
+        try {
+            action.run();
+        } catch (Exception e) {
+            storage.checkIntact();
+            LOG.error(
+                    "node={} cluster={} could not {} group {}",
+                    host.parts().self().value(),
+                    host.parts().cluster(),
+                    verb,
+                    id,
+                    e);
+        }
+    }
+
+    // --- look-up ---
+
+    Collection<HostedGroup> opened() {
+        return groups.values();
+    }
+
+    Optional<HostedGroup> running(int id) {
+        return Optional.ofNullable(groups.get(id)).filter(HostedGroup::isRunning);
+    }
+
+    Map<Integer, Throwable> unopened() {
+        return unopened;
+    }
+
+    Optional<NodeStoppedException> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    HostedGroup require(int id) {
+        HostedGroup group = groups.get(id);
+        if (group != null) {
+            return group;
+        }
+        requireRunning();
+        Throwable failure = unopened.get(id);
+        if (failure != null) {
+            throw new GroupException(id, Reason.FAILED, "could not be opened on " + hostName() + ": " + failure);
+        }
+        throw storage.isDeleted(id)
+                ? deleted(id)
+                : new GroupException(id, Reason.UNKNOWN, "has no replica on " + hostName());
+    }
+
+    private void requireRunning() {
+        NodeStoppedException stopped = refusal;
+        if (stopped != null) {
+            throw stopped;
+        }
+    }
+
+    private GroupException deleted(int id) {
+        return new GroupException(
+                id,
+                Reason.DELETED,
+                "was deleted from " + hostName() + "; join it again, or use a new id for a new group");
+    }
+
+    private String hostName() {
+        return "host " + host.parts().self().value();
+    }
+
+    // --- requests ---
+
+    /** Bootstraps the group if the membership contains this host, and joins it otherwise. */
+    CompletableFuture<RaftNode> add(int id, Membership initial) {
+        CompletableFuture<RaftNode> future = new CompletableFuture<>();
+        submit(new Request(id, () -> future.complete(openNew(id, initial)), future));
+        return future;
+    }
+
+    private RaftNode openNew(int id, Membership initial) {
+        if (storage.initialMembership(id).isPresent()) {
+            throw new GroupException(id, Reason.EXISTS, "already has a replica on " + hostName());
+        }
+        if (storage.isDeleted(id) && initial.contains(host.parts().self())) {
+            throw deleted(id);
+        }
+        initial.members().values().forEach(host.network().directory::check);
+        if (storage.unfinishedDeletions().contains(id)) {
+            finishDeletion(id);
+        }
+        return open(id, initial);
+    }
+
+    private RaftNode reopen(int id) {
+        return open(id, storage.initialMembership(id).orElseThrow());
+    }
+
+    private RaftNode open(int id, Membership initial) {
+        try {
+            HostedGroup group = new HostedGroup(id, initial, host, this);
+            group.node.start();
+            groups.put(id, group);
+            unopened.remove(id);
+            return group.node;
+        } catch (Exception e) {
+            if (storage.initialMembership(id).isPresent()) {
+                unopened.put(id, e);
+                groups.remove(id);
+            }
+            throw e;
+        }
+    }
+
+    CompletableFuture<RaftNode> restart(int id) {
+        CompletableFuture<RaftNode> future = new CompletableFuture<>();
+        Request reopen = new Request(id, () -> future.complete(reopen(id)), future);
+        submit(new Request(id, () -> stopThen(reopen), future));
+        return future;
+    }
+
+    CompletableFuture<Void> delete(int id, boolean force) {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        Runnable erase = () -> {
+            storage.delete(id);
+            groups.remove(id);
+            unopened.remove(id);
+            finishDeletion(id);
+            future.complete(null);
+        };
+        Runnable stop = () -> {
+            if (!force) {
+                requireRemoved(id);
+            }
+            stopThen(new Request(id, erase, future));
+        };
+        submit(new Request(id, stop, future));
+        return future;
+    }
+
+    private void requireRemoved(int id) {
+        RaftStatus status = require(id).node.status();
+        if (status.membership().contains(host.parts().self()) || status.membershipIndex() > status.commitIndex()) {
+            throw new GroupException(
+                    id,
+                    Reason.STILL_MEMBER,
+                    "may still count on " + hostName()
+                            + "; remove the host from its membership first, or destroy the replica");
+        }
+    }
+
+    private void finishDeletion(int id) {
+        host.parts().deleteData().accept(id);
+        storage.finishDeletion(id);
+    }
+
+    private void stopThen(Request next) {
+        Stopping earlier = stopping.get(next.group);
+        if (unopened.containsKey(next.group)) {
+            run(next);
+        } else if (earlier != null && earlier.then.isPresent()) {
+            throw new GroupException(next.group, Reason.BUSY, "is being restarted or deleted");
+        } else {
+            stop(require(next.group), Optional.of(next));
+        }
+    }
+
+    private void stop(HostedGroup group, Optional<Request> then) {
+        RaftConfig config = host.parts().config();
+        long patienceNanos = Math.max(
+                config.closeTimeout().toNanos(), config.electionTimeout().toNanos());
+        stopping.put(group.id, new Stopping(group, host.seams().clock().nanoTime() + patienceNanos, then));
+        group.halt(Optional.empty());
+    }
+
+    private void submit(Request request) {
+        if (!requests.offer(request)) {
+            request.future.completeExceptionally(new GroupException(
+                    request.group, Reason.BUSY, "must wait: " + MAX_REQUESTS + " requests are queued"));
+        }
+        refusal().ifPresentOrElse(this::failQueued, this::wake);
+    }
+
+    /** A failed replica is closed, so that it holds no shared resource. */
+    void onFailure(HostedGroup group) {
+        failed.put(group);
+        wake();
+    }
+
+    // --- the duty cycle ---
+
+    @Override
+    public int doWork() {
+        for (HostedGroup group : failed.takeAll()) {
+            if (group.equals(groups.get(group.id)) && !stopping.containsKey(group.id)) {
+                stop(group, Optional.empty());
+            }
+        }
+        stopping.values().stream().filter(this::isOver).toList().forEach(this::close);
+        Request next = requests.poll();
+        if (next == null) {
+            return 0;
+        }
+        run(next);
+        return 1;
+    }
+
+    private boolean isOver(Stopping stop) {
+        return stop.group.hasEnded() || host.seams().clock().nanoTime() - stop.deadlineNanos >= 0;
+    }
+
+    private void close(Stopping stop) {
+        boolean ended = stop.group.hasEnded();
+        stop.group.node.close();
+        stopping.remove(stop.group.id);
+        if (ended) {
+            stop.group.closeStorage();
+            stop.then.ifPresent(this::run);
+        } else {
+            stop.then.ifPresent(request -> request.future.completeExceptionally(new GroupException(
+                    request.group,
+                    Reason.BUSY,
+                    "is stopped, but one of its threads is blocked; retry once it returns")));
+        }
+    }
+
+    private void run(Request request) {
+        try {
+            Thread.interrupted(); // a callback's interrupt would close shared files
+            requireRunning();
+            request.action.run();
+            if (refusal != null) {
+                running(request.group).ifPresent(late -> stop(late, Optional.empty()));
+            }
+        } catch (Throwable e) {
+            request.future.completeExceptionally(e);
+        }
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !requests.isEmpty()
+                || !failed.isEmpty()
+                || stopping.values().stream().anyMatch(this::isOver);
+    }
+
+    @Override
+    public long nanosToDeadline() {
+        long nowNanos = host.seams().clock().nanoTime();
+        return stopping.values().stream()
+                .mapToLong(stop -> Math.max(0, stop.deadlineNanos - nowNanos))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Fails all waiting and later requests. Called by any thread. */
+    void refuse(NodeStoppedException reason) {
+        refusal = reason;
+        failQueued(reason);
+        stopping.values().forEach(stop -> stop.then.ifPresent(request -> request.future.completeExceptionally(reason)));
+    }
+
+    private void failQueued(NodeStoppedException reason) {
+        for (Request request = requests.poll(); request != null; request = requests.poll()) {
+            request.future.completeExceptionally(reason);
+        }
+    }
+
+    @Override
+    protected void end() {
+        refusal().ifPresent(this::refuse);
+    }
+}

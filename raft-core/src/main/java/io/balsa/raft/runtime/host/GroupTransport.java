@@ -1,0 +1,129 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.Transport;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One group's view of the host's transport. */
+final class GroupTransport implements Transport {
+
+    private final HostedGroup group;
+    private final Multiplexer shared;
+    private final NodeId self;
+    private volatile @Nullable Receiver receiver;
+    private volatile List<Member> peers = List.of();
+    private List<Member> own = List.of();
+
+    GroupTransport(HostedGroup group, Multiplexer shared, NodeId self) {
+        this.group = group;
+        this.shared = shared;
+        this.self = self;
+    }
+
+    @Override
+    public void checkAddress(String address) {
+        shared.transport.checkAddress(address);
+    }
+
+    @Override
+    public int maxFrameBytes(Lane lane) {
+        return shared.transport.maxFrameBytes(lane);
+    }
+
+    @Override
+    public void start(NodeIdentity identity, Receiver replica) {
+        receiver = replica;
+        shared.connect(group.id, this);
+    }
+
+    @Override
+    public synchronized void advertise(String address) {
+        List<Member> before = own;
+        own = List.of(new Member(self, address));
+        shared.directory.replace(before, own);
+    }
+
+    @Override
+    public synchronized void members(Collection<Member> members) {
+        List<Member> before = peers;
+        peers = List.copyOf(members);
+        shared.directory.replace(before, peers);
+    }
+
+    @Override
+    public void send(NodeId to, Frame frame) {
+        if (receiver != null) {
+            shared.bundler.send(to, group.id, frame);
+        }
+    }
+
+    /** The workers flush once per pass, for all groups. */
+    @Override
+    public void flush() {}
+
+    /** Stops sending and receiving, and wakes the peers' replicas. */
+    void disconnect() {
+        receiver = null;
+        shared.disconnect(group.id, this);
+    }
+
+    boolean isConnected() {
+        return receiver != null;
+    }
+
+    @Override
+    public synchronized void close() {
+        disconnect();
+        members(List.of());
+        shared.directory.replace(own, List.of());
+        own = List.of();
+        group.release();
+    }
+
+    void onFrame(NodeId from, ByteBuffer payload) {
+        Receiver replica = receiver;
+        if (replica != null) {
+            replica.onFrame(from, Sender.GROUP, payload);
+        }
+    }
+
+    /** A replica quiesces only with listed peers, so no others can concern it. */
+    void onSignal(NodeId peer, Hosting.Signal signal) {
+        if (lists(peer)) {
+            group.onSignal(peer, signal);
+        }
+    }
+
+    /** A quiescent replica has sent nothing that could be lost. */
+    void onUnreachable(NodeId peer) {
+        Receiver replica = receiver;
+        if (replica != null && !group.isQuiescent() && lists(peer)) {
+            replica.onUnreachable(peer);
+        }
+    }
+
+    void onGone(NodeId peer) {
+        Receiver replica = receiver;
+        if (replica != null && lists(peer)) {
+            replica.onGone(peer);
+        }
+    }
+
+    private boolean lists(NodeId peer) {
+        for (Member member : peers) {
+            if (member.id().equals(peer)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

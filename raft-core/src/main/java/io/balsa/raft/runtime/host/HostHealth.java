@@ -1,0 +1,43 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Summarizes the health of a running host, with one problem of each kind for all its groups. */
+final class HostHealth {
+
+    private HostHealth() {}
+
+    static RaftHealth of(HostResources host, GroupRegistry groups) {
+        Map<Kind, SortedMap<Integer, String>> found = new EnumMap<>(Kind.class);
+        groups.unopened()
+                .forEach((id, cause) -> found.computeIfAbsent(Kind.STOPPED, kind -> new TreeMap<>())
+                        .put(id, "it could not be opened: " + cause));
+        boolean serves = groups.opened().isEmpty() && found.isEmpty();
+        for (HostedGroup group : groups.opened()) {
+            RaftHealth health = group.node.health();
+            serves |= health.ready();
+            health.problems()
+                    .forEach(problem -> found.computeIfAbsent(problem.kind(), kind -> new TreeMap<>())
+                            .putIfAbsent(group.id, problem.sentence()));
+        }
+        List<Problem> problems = new ArrayList<>();
+        if (host.workers().isDiskStalled()) {
+            problems.add(new Problem(Kind.DISK_STALLED, "the host's log is stalled"));
+        }
+        host.network().directory.conflicts().forEach(conflict -> problems.add(new Problem(Kind.ADDRESS, conflict)));
+        found.forEach((kind, sentences) -> problems.add(new Problem(
+                kind,
+                "group " + sentences.firstKey()
+                        + (sentences.size() > 1 ? " (and " + (sentences.size() - 1) + " more)" : "") + ": "
+                        + sentences.get(sentences.firstKey()))));
+        return new RaftHealth(true, serves, problems);
+    }
+}

@@ -1,0 +1,38 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.transport.Transport;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+
+/**
+ * A host's components and settings, validated by the builder.
+ *
+ * @param deleteData deletes a group's application data; repeated after a crash
+ */
+public record HostParts(
+        String cluster,
+        NodeId self,
+        HostStorage storage,
+        Transport transport,
+        RaftConfig config,
+        Replicas replicas,
+        IntConsumer deleteData,
+        Limits limits) {
+
+    /** Builds a group's replica on the host's shared parts, without starting it. */
+    @FunctionalInterface
+    public interface Replicas {
+        NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams);
+    }
+
+    /** Threads and concurrency; {@code RaftHost.Builder} explains each. */
+    public record Limits(
+            int consensusThreads, int applyThreads, int snapshots, int elections, IntPredicate dedicatedApplyThread) {}
+}

@@ -1,0 +1,29 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.Seams;
+
+/** What the groups of a host share. */
+record HostResources(
+        HostParts parts,
+        Seams seams,
+        Workers workers,
+        Multiplexer network,
+        Hosting.Budgets budgets,
+        ElectionTurns elections,
+        TransferSlots transfers) {
+
+    static HostResources of(HostParts parts, Seams seams) {
+        long timeoutNanos = parts.config().electionTimeout().toNanos();
+        Bundler bundler = new Bundler(parts.transport());
+        Workers workers = new Workers(parts, seams.clock(), bundler::flush);
+        return new HostResources(
+                parts,
+                seams,
+                workers,
+                new Multiplexer(parts, seams, bundler, workers.consensus),
+                Hosting.Budgets.of(parts.config()),
+                new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
+                new TransferSlots(timeoutNanos * 3 / 4, seams.clock()));
+    }
+}

@@ -1,0 +1,404 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.GroupResults;
+import io.balsa.raft.HostStatus;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.Termination;
+import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentGroup;
+import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.health.HealthCheck;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.transport.TransportException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements {@link RaftHost}: owns the shared parts and their lifecycle. Each group is a {@code NodeRuntime}. */
+public final class HostRuntime implements RaftHost {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+
+    /** An echo takes up to two beats, so they must be much more frequent than the election timeout. */
+    private static final int BEATS_PER_TIMEOUT = 10;
+
+    private final HostParts parts;
+    private final HostResources shared;
+    private final GroupRegistry groups;
+    private final StorageUpkeep upkeep;
+    private final AgentGroup workers;
+    private final AgentGroup control;
+    private final LongAdder applied = new LongAdder();
+    private final Termination terminated = new Termination();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Object lifecycle = new Object();
+    private volatile NodeIdentity identity;
+    private volatile boolean draining;
+    private boolean started;
+    private boolean closed;
+
+    /** A host that does nothing before {@link #start}. */
+    public HostRuntime(HostParts parts, Seams seams) {
+        this.parts = parts;
+        identity = new NodeIdentity(parts.cluster(), parts.self(), 0);
+        shared = HostResources.of(parts, seams.withProbe(new Probe() {
+            @Override
+            public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
+                applied.add(lastIndex - firstIndex + 1);
+            }
+        }));
+        groups = new GroupRegistry(shared);
+        upkeep = new StorageUpkeep(shared, groups, this::onFailure);
+        workers = new AgentGroup(seams.clock(), shared.workers().agents());
+        control = new AgentGroup(seams.clock(), List.of(new PeriodicAgent("beat", seams.clock(), this::beat), groups));
+    }
+
+    // --- lifecycle ---
+
+    @Override
+    public void start() {
+        synchronized (lifecycle) {
+            if (started || closed) {
+                throw new IllegalStateException("a host is started once; build another one");
+            }
+            started = true;
+            try {
+                Seams seams = shared.seams();
+                parts.transport().bind();
+                identity = parts.storage()
+                        .open(new NodeIdentity(
+                                parts.cluster(), parts.self(), seams.random().nextLong()));
+                parts.transport().start(identity, shared.network().clients.inFrontOf(shared.network()));
+                workers.run(seams.scheduler(), this::onFailure, ended -> {});
+                groups.openStored();
+                upkeep.start();
+                control.run(seams.scheduler(), this::onFailure, ended -> {});
+                LOG.info(
+                        "node={} cluster={} started {} groups with {}",
+                        parts.self().value(),
+                        parts.cluster(),
+                        groups.opened().size(),
+                        parts.config());
+                Optional.ofNullable(failure.get()).ifPresent(this::stopAfter); // a worker failed meanwhile
+            } catch (Throwable e) {
+                failure.compareAndSet(null, e);
+                close();
+                throw e;
+            }
+        }
+    }
+
+    private long beat() {
+        parts.transport().failure().ifPresent(cause -> {
+            throw new TransportException("the transport has failed: " + cause);
+        });
+        boolean working = shared.workers().sample(shared.seams().clock().nanoTime());
+        shared.network().beat(working && failure.get() == null, draining);
+        shared.elections().tick();
+        return parts.config().electionTimeout().toNanos() / BEATS_PER_TIMEOUT;
+    }
+
+    /** A failure of a shared part stops all groups. */
+    private void onFailure(Agent agent, Throwable cause) {
+        if (failure.compareAndSet(null, cause)) {
+            LOG.error(
+                    "node={} cluster={} the host has stopped because its {} agent failed",
+                    parts.self().value(),
+                    parts.cluster(),
+                    agent.name(),
+                    cause);
+        }
+        stopAfter(Objects.requireNonNull(failure.get()));
+    }
+
+    private void stopAfter(Throwable cause) {
+        groups.refuse(new NodeStoppedException("the host has stopped after a failure: " + cause, cause));
+        upkeep.stop();
+        for (HostedGroup group : groups.opened()) {
+            group.halt(Optional.of(cause));
+            groups.onFailure(group);
+        }
+        terminated.complete(Optional.of(cause));
+    }
+
+    @Override
+    public void close() {
+        synchronized (lifecycle) {
+            if (!closed) {
+                closed = true;
+                drainOnClose();
+                stop();
+            }
+        }
+        terminated.complete(Optional.ofNullable(failure.get()));
+    }
+
+    private void drainOnClose() {
+        if (!parts.config().transferOnClose() || groups.refusal().isPresent()) {
+            return;
+        }
+        try {
+            drain().get(parts.config().closeTimeout().toNanos() / 2, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info(
+                    "node={} cluster={} could not transfer all leaderships: {}",
+                    parts.self().value(),
+                    parts.cluster(),
+                    e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void stop() {
+        Clock clock = shared.seams().clock();
+        long deadline = clock.nanoTime() + parts.config().closeTimeout().toNanos();
+        if (failure.get() == null) {
+            groups.refuse(new NodeStoppedException("the host is closed"));
+        }
+        List<AbstractAgent> late = new ArrayList<>(control.stopInOrder(deadline - clock.nanoTime()));
+        upkeep.stop();
+        groups.opened().forEach(group -> group.halt(Optional.empty()));
+        late.addAll(workers.stopInOrder(deadline - clock.nanoTime()));
+        shared.network().directory.close();
+        boolean interrupted = Thread.interrupted(); // it could abort the storage's final writes
+        closeQuietly(parts.transport());
+        for (HostedGroup group : groups.opened()) {
+            group.stopOwnThread(deadline - clock.nanoTime());
+            group.node.close();
+        }
+        if (late.stream().allMatch(agent -> agent.name().startsWith("apply"))) {
+            closeQuietly(parts.storage());
+        } else {
+            LOG.warn(
+                    "node={} cluster={} leaves its storage open, because these threads did not stop: {}",
+                    parts.self().value(),
+                    parts.cluster(),
+                    late.stream().map(Agent::name).toList());
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeQuietly(AutoCloseable part) {
+        try {
+            part.close();
+        } catch (Exception e) {
+            LOG.warn("node={} could not close {}", parts.self().value(), part, e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> terminated() {
+        return terminated.await();
+    }
+
+    // --- groups ---
+
+    @Override
+    public CompletableFuture<RaftNode> create(int group, Membership initial) {
+        return add(group, initial, true);
+    }
+
+    @Override
+    public CompletableFuture<RaftNode> join(int group, Collection<Member> seeds) {
+        return add(group, Membership.ofVoters(seeds), false);
+    }
+
+    private CompletableFuture<RaftNode> add(int group, Membership initial, boolean bootstraps) {
+        if (group < 0) {
+            throw new IllegalArgumentException("a group id must not be negative: " + group);
+        }
+        if (initial.contains(parts.self()) != bootstraps) {
+            throw new IllegalArgumentException("host " + parts.self().value()
+                    + (bootstraps ? " must be among the members" : " must not be among the seeds") + " of group "
+                    + group);
+        }
+        initial.members().values().forEach(member -> parts.transport().checkAddress(member.address()));
+        return groups.add(group, initial);
+    }
+
+    @Override
+    public RaftNode group(int group) {
+        return groups.require(group).node;
+    }
+
+    @Override
+    public SortedSet<Integer> groups() {
+        SortedSet<Integer> ids = new TreeSet<>(groups.unopened().keySet());
+        groups.opened().forEach(group -> ids.add(group.id));
+        return Collections.unmodifiableSortedSet(ids);
+    }
+
+    @Override
+    public CompletableFuture<RaftNode> restart(int group) {
+        return groups.restart(group);
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(int group) {
+        return groups.delete(group, false);
+    }
+
+    @Override
+    public CompletableFuture<Void> destroy(int group) {
+        return groups.delete(group, true);
+    }
+
+    // --- operations ---
+
+    @Override
+    public CompletableFuture<GroupResults> balanceLeaders() {
+        SortedMap<Integer, RaftStatus> statuses = statuses();
+        Map<Integer, Supplier<CompletableFuture<?>>> steps = new TreeMap<>();
+        LeaderPlan.moves(
+                        parts.self(),
+                        statuses,
+                        id -> id.equals(parts.self())
+                                ? !draining
+                                : shared.network().liveness.acceptsLeadership(id))
+                .forEach((id, target) -> steps.put(id, () -> group(id).transferLeadership(target.value())));
+        statuses.forEach((id, status) -> {
+            if (draining && status.isLeader()) {
+                steps.putIfAbsent(
+                        id,
+                        () -> CompletableFuture.failedFuture(
+                                new IllegalStateException("no other voter is live and not draining")));
+            }
+        });
+        return run(steps);
+    }
+
+    @Override
+    public CompletableFuture<GroupResults> drain() {
+        draining = true;
+        return balanceLeaders();
+    }
+
+    @Override
+    public void endDrain() {
+        draining = false;
+    }
+
+    @Override
+    public CompletableFuture<GroupResults> replaceHost(long oldId, long newId, String address) {
+        NodeId old = NodeId.of(oldId);
+        Member successor = Member.of(newId, address);
+        if (oldId == newId) {
+            throw new IllegalArgumentException("host " + oldId + " cannot replace itself");
+        }
+        parts.transport().checkAddress(address);
+        shared.network().directory.check(successor);
+        Map<Integer, Supplier<CompletableFuture<?>>> steps = new TreeMap<>();
+        statuses().forEach((id, status) -> {
+            if (status.isLeader() && status.membership().contains(old)) {
+                steps.put(id, () -> group(id).membership().change(replacement(status, old, successor)));
+            }
+        });
+        return run(steps);
+    }
+
+    /** An interrupted attempt may have left the successor as a learner. */
+    private static MembershipChange replacement(RaftStatus status, NodeId old, Member successor) {
+        Membership members = status.membership();
+        MembershipChange change =
+                MembershipChange.begin().onlyIfAt(status.membershipIndex()).remove(old);
+        Member added = successor.withPriority(members.priorityOf(old));
+        if (members.isVoter(successor.id())) {
+            throw new IllegalArgumentException("host " + successor.id().value() + " is already a voter");
+        }
+        if (members.contains(successor.id())) {
+            return members.isVoter(old) ? change.promote(successor.id()) : change;
+        }
+        return members.isVoter(old) ? change.addVoter(added) : change.addLearner(added);
+    }
+
+    private CompletableFuture<GroupResults> run(Map<Integer, Supplier<CompletableFuture<?>>> steps) {
+        return groups.refusal()
+                .map(CompletableFuture::<GroupResults>failedFuture)
+                .orElseGet(() -> BulkOperation.run(steps));
+    }
+
+    private SortedMap<Integer, RaftStatus> statuses() {
+        SortedMap<Integer, RaftStatus> statuses = new TreeMap<>();
+        groups.opened().forEach(group -> statuses.put(group.id, group.node.status()));
+        return statuses;
+    }
+
+    // --- inspection ---
+
+    @Override
+    public ClientAddresses clientAddresses() {
+        return shared.network().clients;
+    }
+
+    @Override
+    public NodeIdentity identity() {
+        return identity;
+    }
+
+    @Override
+    public HostStatus status() {
+        List<HostedGroup> all = List.copyOf(groups.opened());
+        List<HostedGroup> running = all.stream().filter(HostedGroup::isRunning).toList();
+        int leaders = 0;
+        int quiescent = 0;
+        int leaderless = 0;
+        for (HostedGroup group : running) {
+            RaftStatus status = group.node.status();
+            leaders += status.isLeader() ? 1 : 0;
+            quiescent += group.isQuiescent() ? 1 : 0;
+            leaderless += status.leader().isEmpty() ? 1 : 0;
+        }
+        int stored = all.size() + groups.unopened().size();
+        return new HostStatus(
+                stored,
+                leaders,
+                quiescent,
+                leaderless,
+                stored - running.size(),
+                shared.elections().waiting(),
+                applied.sum(),
+                shared.budgets().pending().used(),
+                draining);
+    }
+
+    @Override
+    public RaftHealth health() {
+        return groups.refusal()
+                .map(stopped -> HealthCheck.stopped(String.valueOf(stopped.getMessage())))
+                .orElseGet(() -> HostHealth.of(shared, groups));
+    }
+}

@@ -1,0 +1,265 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Load;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentGroup;
+import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.storage.Storage;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Connects one replica to its host's threads, limits and beats, from its start until it is closed. Thread-safe. */
+final class HostedGroup implements Hosting {
+
+    final int id;
+    final NodeRuntime node;
+    boolean missedTurn; // guarded by ElectionTurns
+    private final HostResources host;
+    private final GroupRegistry registry;
+    private final GroupTransport transport;
+    private final Storage storage;
+    private final Budgets budgets;
+    private final AtomicInteger runningAgents = new AtomicInteger();
+    private volatile @Nullable PooledAgent consensus;
+    private volatile @Nullable AgentPool ownPool;
+    private volatile @Nullable AgentGroup ownThread;
+    private volatile @Nullable Map<NodeId, Signal> signals;
+    private volatile Optional<Set<NodeId>> quiescentWith = Optional.empty();
+    private volatile boolean turn;
+    private volatile boolean halted;
+
+    HostedGroup(int id, Membership initial, HostResources host, GroupRegistry registry) {
+        this.id = id;
+        this.host = host;
+        this.registry = registry;
+        budgets = host.budgets().share();
+        storage = host.parts().storage().group(id);
+        transport = new GroupTransport(this, host.network(), host.parts().self());
+        Seams shared = host.seams();
+        Seams seams = new Seams(
+                shared.clock(),
+                new SplittableRandom(shared.random().nextLong()),
+                this::schedule,
+                shared.probe(),
+                Optional.of(this));
+        node = host.parts().replicas().build(id, initial, storage, transport, seams);
+    }
+
+    // --- threads ---
+
+    private AgentScheduler.Handle schedule(Agent agent, AgentScheduler.FailureHandler onFailure) {
+        AgentPool pool = host.workers().poolOf(agent);
+        if (agent.name().equals("apply")
+                && host.parts().limits().dedicatedApplyThread().test(id)) {
+            pool = new AgentPool("apply-group-" + id, 1, host.seams().clock());
+            AgentGroup thread = new AgentGroup(host.seams().clock(), pool.workers());
+            thread.run(host.seams().scheduler(), new Lifecycle(onFailure), ended -> {});
+            host.workers().dedicated.add(pool);
+            ownPool = pool;
+            ownThread = thread;
+        }
+        runningAgents.incrementAndGet();
+        PooledAgent handle = pool.add(agent, new Lifecycle(onFailure));
+        if (agent.name().equals("consensus")) {
+            consensus = handle;
+        }
+        return handle;
+    }
+
+    private final class Lifecycle implements PooledAgent.Owner {
+
+        private final AgentScheduler.FailureHandler replica;
+
+        Lifecycle(AgentScheduler.FailureHandler replica) {
+            this.replica = replica;
+        }
+
+        @Override
+        public void onFailure(Agent agent, Throwable failure) {
+            replica.onFailure(agent, failure);
+            transport.disconnect();
+            registry.onFailure(HostedGroup.this);
+        }
+
+        @Override
+        public void onEnded() {
+            if (runningAgents.decrementAndGet() == 0) {
+                registry.wake();
+            }
+        }
+
+        /** The replica's watchdog runs only while it is awake. */
+        @Override
+        public void onSlow() {
+            onSignal(host.parts().self(), Signal.WAKE);
+        }
+
+        @Override
+        public boolean mayWait() {
+            return !halted;
+        }
+    }
+
+    /** Stops the agents without waiting. Closing the node does not wait for them either from now on. */
+    void halt(Optional<Throwable> cause) {
+        halted = true;
+        node.halt(cause);
+    }
+
+    /** Waits for a dedicated apply thread, after {@link #halt}. */
+    void stopOwnThread(long nanos) {
+        AgentGroup thread = ownThread;
+        if (thread != null) {
+            thread.stopInOrder(nanos);
+        }
+    }
+
+    /** The node leaves its storage open if an agent was still blocked when it closed. */
+    void closeStorage() {
+        storage.close();
+    }
+
+    boolean hasEnded() {
+        return runningAgents.get() == 0;
+    }
+
+    boolean isRunning() {
+        return !halted && transport.isConnected();
+    }
+
+    /** Returns what the replica holds, when it is closed. */
+    void release() {
+        budgets.detach();
+        host.elections().release(this);
+        AgentGroup thread = ownThread;
+        if (thread != null) {
+            host.workers().dedicated.remove(ownPool);
+            thread.stop();
+        }
+    }
+
+    private void wake() {
+        PooledAgent agent = consensus;
+        if (agent != null) {
+            agent.wake();
+        }
+    }
+
+    // --- quiescence ---
+
+    void onSignal(NodeId peer, Signal signal) {
+        synchronized (this) {
+            Map<NodeId, Signal> queued = signals == null ? new TreeMap<>() : signals;
+            queued.put(peer, signal);
+            signals = queued;
+        }
+        wake();
+    }
+
+    @Override
+    public boolean hasSignals() {
+        return signals != null;
+    }
+
+    @Override
+    public Map<NodeId, Signal> takeSignals() {
+        Map<NodeId, Signal> taken = signals;
+        if (taken == null) {
+            return Map.of();
+        }
+        synchronized (this) {
+            signals = null;
+        }
+        return taken;
+    }
+
+    @Override
+    public void signal(NodeId peer, Signal signal) {
+        host.network().liveness.signal(peer, id, signal);
+        if (!transport.isConnected()) {
+            wakePeers(); // the last cycle of a failed replica must not leave its peers quiescent
+        }
+    }
+
+    @Override
+    public void wakePeers() {
+        host.network().liveness.wakePeers(id);
+    }
+
+    @Override
+    public boolean isLive(NodeId peer) {
+        return host.network().liveness.isLive(peer);
+    }
+
+    @Override
+    public long silentNanos(NodeId peer) {
+        return host.network().liveness.silentNanos(peer);
+    }
+
+    @Override
+    public void onQuiescence(Optional<Set<NodeId>> peers) {
+        quiescentWith = peers;
+    }
+
+    boolean isQuiescent() {
+        return quiescentWith.isPresent();
+    }
+
+    @Override
+    public Optional<Duration> quiescentContact(NodeId peer) {
+        return quiescentWith.filter(peers -> peers.contains(peer)).map(peers -> Duration.ofNanos(silentNanos(peer)));
+    }
+
+    @Override
+    public ClientAddresses clientAddresses() {
+        return host.network().clients;
+    }
+
+    // --- limits ---
+
+    @Override
+    public Budgets budgets() {
+        return budgets;
+    }
+
+    void setTurn(boolean granted) {
+        turn = granted;
+        wake();
+    }
+
+    @Override
+    public boolean mayCampaign() {
+        return turn;
+    }
+
+    @Override
+    public void wantsElection(boolean wanted) {
+        if (wanted) {
+            host.elections().request(this);
+        } else {
+            host.elections().release(this);
+        }
+    }
+
+    @Override
+    public boolean maySend(Load.Piece chunk) {
+        return host.transfers().tryUse(id, chunk);
+    }
+
+    @Override
+    public Optional<String> stall() {
+        return ownPool == null ? host.workers().stall() : Optional.empty();
+    }
+}

@@ -1,0 +1,140 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentScheduler;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** An agent that runs on an {@link AgentPool}, on one worker at a time. Stopping it never interrupts a worker. */
+final class PooledAgent implements AgentScheduler.Handle {
+
+    /** The group or host that an agent belongs to. */
+    interface Owner extends AgentScheduler.FailureHandler {
+
+        /** An agent has stopped. */
+        default void onEnded() {}
+
+        /** An agent has been in one cycle for a heartbeat interval. Called repeatedly, by another thread. */
+        default void onSlow() {}
+
+        /** Whether {@link PooledAgent#awaitStopped} may block. */
+        default boolean mayWait() {
+            return false;
+        }
+    }
+
+    private static final int IDLE = 0;
+    private static final int QUEUED = 1;
+    private static final int RUNNING = 2;
+    private static final int WOKEN = 3; // while running
+
+    final Agent agent;
+    final Owner owner;
+    final long number;
+    volatile long timerNanos = Long.MAX_VALUE; // written under the pool's timer lock
+    private final AgentPool pool;
+    private final AtomicInteger state = new AtomicInteger();
+    private volatile boolean stopping;
+    private volatile boolean ended;
+    private boolean lastCycle;
+
+    PooledAgent(Agent agent, Owner owner, AgentPool pool, long number) {
+        this.agent = agent;
+        this.owner = owner;
+        this.pool = pool;
+        this.number = number;
+    }
+
+    @Override
+    public void wake() {
+        while (true) {
+            int before = state.get();
+            if (before == QUEUED || before == WOKEN) {
+                return;
+            }
+            if (state.compareAndSet(before, before == IDLE ? QUEUED : WOKEN)) {
+                if (before == IDLE) {
+                    pool.enqueue(this);
+                }
+                return;
+            }
+        }
+    }
+
+    /** The first half of a cycle. */
+    void prepare() {
+        state.set(RUNNING);
+        lastCycle = stopping;
+        try {
+            agent.prepare();
+        } catch (Throwable e) {
+            end(e);
+        }
+    }
+
+    /** The second half. An agent with more to do goes to the back of the queue. */
+    void run() {
+        if (ended) {
+            return;
+        }
+        boolean again;
+        try {
+            agent.doWork();
+            again = lastCycle || agent.hasWork();
+            if (!again) {
+                pool.setTimer(this, agent.nanosToDeadline());
+            }
+        } catch (Throwable e) {
+            end(e);
+            return;
+        }
+        if (lastCycle) {
+            end(null);
+        } else if (again || !state.compareAndSet(RUNNING, IDLE)) {
+            state.set(QUEUED);
+            pool.enqueue(this);
+        }
+    }
+
+    /** Leaves the state at running, so the agent is never queued again. */
+    private void end(@Nullable Throwable failure) {
+        if (failure != null) {
+            owner.onFailure(agent, failure);
+        }
+        try {
+            agent.onStop();
+        } catch (RuntimeException e) {
+            owner.onFailure(agent, e);
+        }
+        pool.cancelTimer(this);
+        synchronized (this) {
+            ended = true;
+            notifyAll();
+        }
+        owner.onEnded();
+    }
+
+    @Override
+    public void stop() {
+        stopping = true;
+        wake();
+    }
+
+    @Override
+    public synchronized boolean awaitStopped(long nanos) {
+        boolean interrupted = false;
+        long begin = System.nanoTime();
+        for (long left = nanos; left > 0 && !ended && owner.mayWait(); left = nanos - (System.nanoTime() - begin)) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return ended;
+    }
+}

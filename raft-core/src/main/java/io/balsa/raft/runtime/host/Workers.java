@@ -1,0 +1,94 @@
+package io.balsa.raft.runtime.host;
+
+import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** A host's thread pools, one for each kind of agent, so that blocking work never delays consensus. */
+final class Workers {
+
+    final AgentPool consensus;
+    final AgentPool log;
+    final AgentPool load;
+    final List<AgentPool> dedicated = new CopyOnWriteArrayList<>();
+    private final AgentPool snapshot;
+    private final AgentPool apply;
+    private final AgentPool restore;
+    private final long thresholdNanos;
+    private final long maxSyncNanos;
+    private volatile Optional<String> stall = Optional.empty();
+    private volatile boolean diskStalled;
+
+    Workers(HostParts parts, Clock clock, Runnable flush) {
+        HostParts.Limits limits = parts.limits();
+        consensus = new AgentPool("consensus", limits.consensusThreads(), clock);
+        log = new AgentPool("log", 1, clock);
+        load = new AgentPool("load", 2, clock);
+        snapshot = new AgentPool("snapshot", limits.snapshots(), clock);
+        apply = new AgentPool("apply", limits.applyThreads(), clock);
+        restore = new AgentPool("restore", limits.snapshots(), clock);
+        thresholdNanos = Math.max(
+                parts.config().silenceThreshold().toNanos(),
+                parts.config().electionTimeout().toNanos());
+        maxSyncNanos = parts.config().maxSyncDelay().toNanos();
+
+        apply.runLongCyclesOn(restore);
+        log.prepareJointly();
+        log.aroundPass(pass -> consensus.batch(
+                () -> {
+                    pass.run();
+                    flush.run();
+                },
+                true));
+        consensus.aroundPass(pass -> apply.batch(
+                () -> {
+                    log.batch(pass, false);
+                    flush.run();
+                },
+                false));
+    }
+
+    AgentPool poolOf(Agent agent) {
+        return switch (agent.name()) {
+            case "consensus" -> consensus;
+            case "log" -> log;
+            case "load" -> load;
+            case "snapshot" -> snapshot;
+            case "apply" -> apply;
+            default -> throw new IllegalArgumentException("no pool runs the agent " + agent.name());
+        };
+    }
+
+    /** In stop order. */
+    List<AbstractAgent> agents() {
+        return Stream.of(consensus, log, load, snapshot, apply, restore)
+                .flatMap(pool -> pool.workers().stream())
+                .toList();
+    }
+
+    /** Samples the workers, and returns whether the host can take part in consensus. For one thread. */
+    boolean sample(long nowNanos) {
+        Stream.concat(Stream.of(load, snapshot, restore), dedicated.stream())
+                .forEach(pool -> pool.sampleStall(nowNanos));
+        boolean consensusStalled = consensus.sampleStall(nowNanos) >= thresholdNanos;
+        boolean applyStalled = apply.sampleStall(nowNanos) >= thresholdNanos;
+        diskStalled = log.sampleStall(nowNanos) >= maxSyncNanos;
+        stall = consensusStalled || applyStalled
+                ? Optional.of("all " + (consensusStalled ? "consensus" : "apply")
+                        + " threads of the host are blocked; take a thread dump")
+                : Optional.empty();
+        return !consensusStalled && !diskStalled;
+    }
+
+    Optional<String> stall() {
+        return stall;
+    }
+
+    boolean isDiskStalled() {
+        return diskStalled;
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.raft.storage;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * Durable storage for all Raft groups of a host, with one sync for all of them.
+ *
+ * <p><b>Threads.</b> {@link #open} comes first and {@link #close} last. The host's log thread writes and syncs all groups and
+ * calls {@link #collect}. Concurrently, one other thread opens and deletes groups, any thread closes a group, and several
+ * read entries and use snapshots, as {@link Storage} describes.
+ *
+ * <p><b>Errors.</b> After a failed write or sync of shared files, every later write, sync and {@link #checkIntact} must throw.
+ */
+public interface HostStorage extends AutoCloseable {
+
+    /**
+     * Takes exclusive ownership of the store, creating it if needed, and recovers it.
+     *
+     * @param host the opening host; its {@code storeId} is used only for a new store
+     * @return the stored identity
+     * @throws StorageException as {@link Storage#open} does
+     */
+    NodeIdentity open(NodeIdentity host);
+
+    /** The ids of the stored groups, without deleted ones. */
+    SortedSet<Integer> groups();
+
+    /** The membership that a stored group was first opened with; empty if it is not stored. */
+    Optional<Membership> initialMembership(int group);
+
+    /**
+     * A view of one group, which is stored once the view is opened. A group has at most one open view. Its {@link Storage#sync}
+     * syncs all groups, and does no I/O if nothing was written since. Opening a deleted group gives an empty log with the new store
+     * id, and the term and vote of the tombstone.
+     */
+    Storage group(int group);
+
+    /** Whether the group was deleted and has not been opened since. */
+    boolean isDeleted(int group);
+
+    /**
+     * Makes a tombstone durable, then deletes the group's log and snapshots. The group must be stored and not open. It stays among
+     * the {@link #unfinishedDeletions} until {@link #finishDeletion}.
+     */
+    void delete(int group);
+
+    /** The deleted groups whose application data may still exist. */
+    SortedSet<Integer> unfinishedDeletions();
+
+    /** Durably records that a deleted group's application data is gone. */
+    void finishDeletion(int group);
+
+    /**
+     * Does a bounded amount of garbage collection, between two writes of the log thread.
+     *
+     * @return whether more is due now; otherwise the next call comes within a heartbeat interval
+     */
+    boolean collect();
+
+    /** The groups whose old entries hold the most space, if the log is too large. The host snapshots and compacts them. */
+    List<Integer> groupsToCompact();
+
+    /**
+     * Verifies the next portion of stored data, concurrently with other methods.
+     *
+     * @return the nanoseconds until the next call; {@link Long#MAX_VALUE} for never
+     */
+    long scrub();
+
+    /** The groups whose {@link Storage#scrub} reports corruption. For all others it returns {@link Scrub#NEVER}. */
+    SortedSet<Integer> corruptGroups();
+
+    /** Like {@link Storage#checkIntact}, for all groups. An exception stops the host. */
+    void checkIntact();
+
+    /** Releases the store. Idempotent. Unsynced writes may be lost. */
+    @Override
+    void close();
+}

@@ -1,0 +1,239 @@
+package io.balsa.raft.runtime.host;
+
+import static io.balsa.raft.runtime.host.Hosts.THREE;
+import static io.balsa.raft.runtime.host.Hosts.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.GroupException;
+import io.balsa.raft.GroupException.Reason;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class RaftHostTest {
+
+    private final Hosts hosts = new Hosts();
+
+    @AfterEach
+    void close() {
+        hosts.close();
+    }
+
+    @Test
+    @DisplayName("groups keep separate states across a restart of all hosts")
+    void restart() {
+        hosts.settings = builder -> builder.maxElections(4).consensusThreads(2);
+        hosts.startThree(20);
+        IntStream.range(0, 20)
+                .forEach(group -> assertThat(hosts.add(group, group)).isEqualTo(group));
+        hosts.leader(3).snapshots().trigger().join();
+
+        hosts.running.values().forEach(RaftHost::close);
+        hosts.startThree(0);
+
+        IntStream.range(0, 20).forEach(group -> assertThat(hosts.add(group, 1)).isEqualTo(group + 1));
+        assertThat(hosts.host(2).group(7).identity().cluster()).isEqualTo("shop.7");
+    }
+
+    @Test
+    @DisplayName("an idle group sends nothing, stays healthy and wakes for a follower's read")
+    void quiescence() {
+        hosts.startThree(1);
+        RaftNode leader = hosts.leader(0);
+        AtomicLong sent = new AtomicLong();
+        await().during(Duration.ofMillis(700)).until(() -> {
+            long now = leader.metrics().messages().sent();
+            return sent.getAndSet(now) == now;
+        });
+
+        assertThat(hosts.running.values())
+                .allSatisfy(host -> assertThat(host.health().problems()).isEmpty());
+        assertThat(hosts.host(hosts.leaderId(0) % 3 + 1).group(0).readIndex().join())
+                .isEqualTo(hosts.leader(0).status().commitIndex());
+    }
+
+    @Test
+    @DisplayName("quiescent groups replace a leader that cannot receive, without client traffic")
+    void oneWayPartition() {
+        hosts.startThree(9);
+        long deaf = hosts.leaderId(0);
+        THREE.forEach(member -> hosts.network.cut(member.id(), NodeId.of(deaf)));
+
+        eventually(() -> assertThat(hosts.host(deaf).status().leaders()).isZero());
+        assertThat(hosts.add(0, 5)).isEqualTo(5);
+        eventually(
+                () -> assertThat(hosts.host(deaf % 3 + 1).status().quiescent()).isEqualTo(9));
+
+        hosts.network.heal();
+        hosts.host(deaf)
+                .group(0)
+                .awaitApplied(hosts.leader(0).status().commitIndex())
+                .join();
+        hosts.awaitQuiescence();
+    }
+
+    @Test
+    @DisplayName("a leader that is closed on a live host is replaced, and catches up after a restart")
+    void closedReplica() {
+        hosts.startThree(1);
+        RaftHost host = hosts.host(hosts.leaderId(0));
+        host.group(0).close();
+
+        assertThat(hosts.add(0, 2)).isEqualTo(2);
+        hosts.awaitQuiescence();
+        host.restart(0)
+                .join()
+                .awaitApplied(hosts.leader(0).status().commitIndex())
+                .join();
+    }
+
+    @Test
+    @DisplayName("a failing state machine stops only its replica")
+    void failure() {
+        hosts.startThree(2);
+        hosts.faultyHost = hosts.leaderId(0) % 3 + 1;
+        RaftHost host = hosts.host(hosts.faultyHost);
+        hosts.add(0, Hosts.THROW);
+
+        assertThatThrownBy(host.group(0).terminated()::join).hasRootCauseMessage("a bug");
+        assertThat(host.health().problems())
+                .anySatisfy(problem -> assertThat(problem.sentence()).contains("group 0", "a bug"));
+        assertThat(host.status().stopped()).isOne();
+        assertThat(hosts.add(1, 4)).isEqualTo(4);
+        host.group(1).barrier().join();
+    }
+
+    @Test
+    @DisplayName("blocked groups are reported, exhaust only their own budget and delay no other")
+    void isolation() {
+        hosts.settings = builder -> builder.applyThreads(2).dedicatedApplyThread(group -> group == 1);
+        hosts.config.maxPendingBytes(1 << 20);
+        RaftHost host = hosts.start(1);
+        IntStream.range(0, 3)
+                .forEach(group -> host.create(group, THREE.subList(0, 1)).join());
+        var blocked = List.of(
+                hosts.leader(0).propose(new byte[] {Hosts.BLOCK}),
+                hosts.leader(1).propose(new byte[] {Hosts.BLOCK}));
+        var queued = host.group(0).propose(new byte[200_000]);
+
+        assertThatThrownBy(host.group(0).propose(new byte[200_000])::join)
+                .hasCauseInstanceOf(ProposalRefusedException.class);
+        eventually(() -> assertThat(List.of(0, 1))
+                .allMatch(group -> host.group(group).health().has(RaftHealth.Kind.STALLED)));
+        assertThat(hosts.leader(2).propose(new byte[200_000]).join().result()).containsExactly(0);
+
+        hosts.unblocked.countDown();
+        blocked.forEach(CompletableFuture::join);
+        queued.join();
+        assertThat(host.status().pendingBytes()).isZero();
+    }
+
+    @Test
+    @DisplayName("unknown, duplicate and deleted ids and conflicting addresses are refused")
+    void refusals() {
+        RaftHost host = hosts.start(1);
+        host.create(7, THREE).join();
+
+        assertThatThrownBy(() -> host.group(8)).hasMessage("group 8 has no replica on host 1");
+        assertRefused(host.destroy(8), Reason.UNKNOWN);
+        assertRefused(host.create(7, THREE), Reason.EXISTS);
+        assertRefused(host.delete(7), Reason.STILL_MEMBER);
+        assertThatThrownBy(() -> host.create(-1, THREE).join()).hasMessageContaining("negative");
+        assertThatThrownBy(host.join(9, List.of(Member.of(2, "elsewhere")))::join)
+                .hasMessageContaining("host2 in other groups");
+        host.destroy(7).join();
+        assertRefused(host.create(7, THREE), Reason.DELETED);
+        assertThat(host.groups()).isEmpty();
+        host.close();
+        assertThatThrownBy(host.create(1, THREE)::join).hasCauseInstanceOf(NodeStoppedException.class);
+    }
+
+    @Test
+    @DisplayName("a restart finishes an interrupted deletion")
+    void interruptedDeletion() {
+        hosts.settings = builder -> builder.onDelete(group -> {
+            throw new IllegalStateException("interrupted");
+        });
+        RaftHost host = hosts.start(1);
+        host.create(7, THREE).join();
+        assertThatThrownBy(host.destroy(7)::join).hasRootCauseMessage("interrupted");
+        host.close();
+
+        List<Integer> deleted = new ArrayList<>();
+        hosts.settings = builder -> builder.onDelete(deleted::add);
+        assertThat(hosts.start(1).groups()).isEmpty();
+        assertThat(deleted).containsExactly(7);
+    }
+
+    @Test
+    @DisplayName("a host is drained, and balancing gives it its share back")
+    void drainAndBalance() {
+        hosts.startThree(12);
+        assertThat(hosts.host(1).drain().join().failed()).isEmpty();
+        awaitBalance(0, 6, 6);
+        hosts.host(1).endDrain();
+        awaitBalance(4, 4, 4);
+    }
+
+    private void awaitBalance(Integer... leaders) {
+        eventually(() -> {
+            hosts.running.values().forEach(host -> host.balanceLeaders().join());
+            assertThat(hosts.running.values())
+                    .extracting(host -> host.status().leaders())
+                    .containsExactly(leaders);
+        });
+    }
+
+    @Test
+    @DisplayName("a host is replaced in all groups, and can then delete its replicas")
+    void replace() {
+        hosts.startThree(6);
+        hosts.add(5, 9);
+        RaftHost fourth = hosts.start(4);
+        hosts.host(1).groups().forEach(group -> fourth.join(group, THREE).join());
+
+        eventually(() -> {
+            hosts.running
+                    .values()
+                    .forEach(host -> host.replaceHost(1, 4, "host4").join());
+            assertThat(fourth.groups())
+                    .allSatisfy(group -> assertThat(fourth.group(group)
+                                    .status()
+                                    .membership()
+                                    .members()
+                                    .keySet())
+                            .extracting(NodeId::value)
+                            .containsExactly(2L, 3L, 4L));
+        });
+
+        for (int group : fourth.groups()) {
+            eventually(() -> assertThat(hosts.host(1).delete(group)).succeedsWithin(Duration.ofSeconds(5)));
+        }
+        hosts.awaitQuiescence();
+        assertThat(hosts.add(5, 1)).isEqualTo(10);
+    }
+
+    private static void assertRefused(CompletableFuture<?> request, Reason reason) {
+        assertThatThrownBy(request::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        GroupException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    }
+}
