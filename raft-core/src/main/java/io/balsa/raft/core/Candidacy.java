@@ -26,7 +26,7 @@ final class Candidacy {
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
-heardLeaderNanos = core.nowNanos();
+        heardLeaderNanos = core.nowNanos();
     }
 
     /** A leader of the current term was heard. */
@@ -187,7 +187,7 @@ heardLeaderNanos = core.nowNanos();
     /** A turn begins like a start, with a short random pause: several hosts may grant theirs at the same moment. */
     void allow(boolean now) {
         hasTurn = now;
-if (hasTurn && awaitsTurn) {
+        if (hasTurn && awaitsTurn) {
             awaitsTurn = false;
             core.currentRole().onStarted();
         }

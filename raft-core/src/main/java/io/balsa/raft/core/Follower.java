@@ -53,7 +53,8 @@ final class Follower extends Role {
     boolean hearsLeader() {
         return leader != null
                 && !leaderGone
-                && (core.isQuiescent() || core.nowNanos() - lastHeardNanos < core.settings().electionTimeoutNanos());
+                && (core.isQuiescent()
+                        || core.nowNanos() - lastHeardNanos < core.settings().electionTimeoutNanos());
     }
 
     @Override

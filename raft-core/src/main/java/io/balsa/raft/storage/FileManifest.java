@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table of contents of a file-set snapshot, whose stream is the manifest followed by the files in order. Only a storage
@@ -231,7 +230,7 @@ public final class FileManifest {
         }
 
         @Override
-        public boolean equals(@Nullable Object other) {
+        public boolean equals(Object other) {
             return other instanceof Entry entry
                     && name.equals(entry.name)
                     && length == entry.length

@@ -49,7 +49,7 @@ public interface Hosting {
         public static final Signal ABSENT = new Signal(Kind.ABSENT, 0, 0, 0);
 
         /** What a signal says. */
-public enum Kind {
+        public enum Kind {
             /** The leader sends no heartbeat after this round. */
             QUIESCE,
             /** The follower has stopped its election timer. */

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.message.PreVote;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -10,6 +9,7 @@ import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Hosting.Signal;
 import java.util.Map;
@@ -68,9 +68,9 @@ final class Quiescence {
     }
 
     private void beforeMessage(Message message) {
-if (message instanceof PreVote && !host.isLive(message.from()) && !agreed.contains(message.from())) {
-return; // a host that cannot receive asks forever; the core refuses without timers
-}
+        if (message instanceof PreVote && !host.isLive(message.from()) && !agreed.contains(message.from())) {
+            return; // a host that cannot receive asks forever; the core refuses without timers
+        }
         boolean current = message.term() == core.currentTerm();
         boolean returned = absent.remove(message.from());
         if (returned || !current || !(message instanceof HeartbeatReply)) {
