@@ -118,11 +118,11 @@ final class DatabaseScenario {
             cluster.finish(cluster.get(id).node().snapshots().trigger()).join();
         }
 
-        restartBeforeReport(victim);
+        cluster.network().calm(); // only the next checkpoint makes up for a lost hash report, and none follows
+restartBeforeReport(victim);
         cluster.insist(
                 node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)),
-                id % 3 + 1,
-                (id + 1) % 3 + 1);
+                1, 2, 3);
         cluster.pass(10 * LifecycleCluster.SECOND);
         require(isQuarantined(id), "a restart hid a divergence");
 

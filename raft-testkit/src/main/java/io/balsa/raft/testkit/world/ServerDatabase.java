@@ -30,7 +30,7 @@ final class ServerDatabase {
         database = new SimulatedDatabase(draws);
     }
 
-    /** Draws the faults of the next start. */
+    /** Draws the faults of the next incarnation's database and file sets. */
     void injectFaults() {
         if (setup.plan().isGentle()) {
             return;
