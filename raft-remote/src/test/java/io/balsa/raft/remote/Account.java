@@ -1,0 +1,92 @@
+package io.balsa.raft.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.transport.http.HttpTransport;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds up the first eight bytes of each command. A query is "total", or the size of the answer it wants. */
+final class Account implements StateMachine, QueryHandler, CommandValidator {
+
+    static final String CLUSTER = "bank";
+    static final Protocol<Long, Long, String, Long> PROTOCOL =
+            new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
+
+    private long total;
+
+    static RaftNode.Builder node(int id, Path directory, int port) {
+        return RaftNode.builder()
+                .cluster(CLUSTER)
+                .id(id)
+                .stateMachine(new Account())
+                .storage(FileStorage.open(directory))
+                .transport(HttpTransport.builder().listen("127.0.0.1:" + port).build());
+    }
+
+    static RaftNode startAlone(Path directory) throws IOException {
+        int port = freePorts(1).get(0);
+        RaftNode node =
+                node(1, directory, port).member(1, "http://127.0.0.1:" + port).build();
+        node.start();
+        node.awaitLeader().join();
+        return node;
+    }
+
+    static List<Integer> freePorts(int count) throws IOException {
+        if (count == 0) {
+            return new ArrayList<>();
+        }
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<Integer> ports = freePorts(count - 1);
+            ports.add(socket.getLocalPort());
+            return ports;
+        }
+    }
+
+    @Override
+    public void validate(ByteBuffer command) {
+        if (command.getLong() < 0) {
+            throw new IllegalArgumentException("negative deposit");
+        }
+    }
+
+    @Override
+    public byte[] apply(Command command) {
+        total += ByteBuffer.wrap(command.data()).getLong();
+        return Codec.int64().encode(total);
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        String text = new String(query, UTF_8);
+        return text.equals("total") ? Codec.int64().encode(total) : new byte[Integer.parseInt(text)];
+    }
+
+    @Override
+    public Optional<SnapshotWriter> snapshot() {
+        byte[] bytes = Codec.int64().encode(total);
+        return Optional.of(out -> out.write(bytes));
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        total = Codec.int64().decode(in.readAllBytes());
+    }
+}

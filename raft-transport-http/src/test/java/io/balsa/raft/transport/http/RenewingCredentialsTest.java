@@ -1,0 +1,27 @@
+package io.balsa.raft.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RenewingCredentialsTest {
+
+    @Test
+    void keepsTheOldCertificateUntilItsReplacementIsComplete(@TempDir Path directory) throws Exception {
+        TestAuthority authority = new TestAuthority("authority", directory);
+        TestAuthority.Issued old = authority.issue(1);
+        TestAuthority.Issued renewed = authority.issue(1);
+        RenewingCredentials credentials =
+                new RenewingCredentials(authority.tls(old).source().orElseThrow(), Duration.ZERO);
+
+        Files.write(old.certificateFile(), Files.readAllBytes(renewed.certificateFile()));
+        assertThat(credentials.get().chain()).containsExactly(old.certificate());
+        Files.write(old.keyFile(), Files.readAllBytes(renewed.keyFile()));
+
+        assertThat(credentials.get().chain()).containsExactly(renewed.certificate());
+    }
+}
