@@ -72,19 +72,17 @@ class SpringLedgerIT {
     }
 
     private void replaceNode() throws Exception {
-        balsa(1, "transfer", "3");
         kill("node3");
         start(4, List.of(1, 2));
+        awaitHealth(4, 503, "NO_MEMBER");
         Jar.Run diagnosis = Jar.run(BALSA_JAR, directory, Map.of(), "doctor", "--cluster", endpoint(1));
         assertThat(diagnosis.exitCode()).as("%s", diagnosis).isNotZero();
-        assertThat(diagnosis.out()).containsIgnoringCase("server 3");
-        awaitHealth(4, 503, "NO_MEMBER");
+        assertThat(diagnosis.out()).contains("[3] of the voters [1, 2, 3] do not answer");
 
         balsa(1, "replace", "3", "4", peer(4));
 
         awaitUp(4);
         awaitHealthy(4);
-        balsa(1, "transfer", "4");
         assertThat(deposit(4, "alice", 20)).contains("balance: 120");
         await("the leader's job")
                 .atMost(PATIENCE)
