@@ -112,14 +112,6 @@ final class LifecycleCluster {
         return new Store(id, new SimulatedDisk("disk " + id, SimulatedDisk.Faults.NONE), Membership.ofVoters(members));
     }
 
-    World world() {
-        return world;
-    }
-
-    SimulatedNetwork network() {
-        return network;
-    }
-
     static Member member(int id) {
         return Member.of(id, SimulatedNetwork.address(id, 0));
     }
