@@ -33,15 +33,22 @@ final class Link {
         private final FlowKey key;
         private final Deque<Operation> queue = new ArrayDeque<>();
         private int batches;
+        private int inFlight;
 
         Flow(FlowKey key) {
             this.key = key;
+        }
+
+        /** Each batch costs the cluster a sync, so a small one waits for a larger one to finish. */
+        boolean isSendable() {
+            return !queue.isEmpty() && batches < MAX_BATCHES_PER_FLOW && (key.awaitsIndex || queue.size() >= inFlight);
         }
     }
 
     /** A flow's part of one batch. */
     private static final class Share {
         private final Flow flow;
+        private int size;
         private int unanswered;
 
         Share(Flow flow) {
@@ -94,7 +101,9 @@ final class Link {
             while (!flow.queue.isEmpty() && flight.fits(flow.queue.element())) {
                 flight.add(flow.queue.remove(), share);
             }
-            flow.batches += Integer.signum(share.unanswered);
+            share.size = share.unanswered;
+            flow.inFlight += share.size;
+            flow.batches += Integer.signum(share.size);
             sendable.remove(flow);
             update(flow);
         }
@@ -111,7 +120,7 @@ final class Link {
     }
 
     private void update(Flow flow) {
-        if (!flow.queue.isEmpty() && flow.batches < MAX_BATCHES_PER_FLOW) {
+        if (flow.isSendable()) {
             sendable.add(flow);
         } else {
             sendable.remove(flow);
@@ -149,6 +158,7 @@ final class Link {
                 return Optional.empty();
             }
             if (--slot.share.unanswered == 0) {
+                slot.share.flow.inFlight -= slot.share.size;
                 slot.share.flow.batches--;
                 update(slot.share.flow);
             }

@@ -176,7 +176,7 @@ public final class Router implements HttpHandler {
         InputStream in = exchange.body();
         long startNanos = System.nanoTime();
         for (int length = 0; length < body.length; ) {
-            int count = in.read(body, length, body.length - length);
+            int count = readSome(in, body, length);
             if (count < 0) {
                 if (declared.isPresent()) {
                     throw new HttpProblem(400, "the body is shorter than its Content-Length");
@@ -188,10 +188,18 @@ public final class Router implements HttpHandler {
             }
             length += count;
         }
-        if (in.read() >= 0) {
+        if (readSome(in, new byte[1], 0) >= 0) {
             throw tooLarge(maxBytes);
         }
         return body;
+    }
+
+    private static int readSome(InputStream in, byte[] buffer, int offset) {
+        try {
+            return in.read(buffer, offset, buffer.length - offset);
+        } catch (IOException e) {
+            throw new HttpProblem(408, "the upload stalled or broke off");
+        }
     }
 
     private static HttpProblem tooLarge(int maxBytes) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** Serves batches over HTTP. A quick batch is answered in one write; a slow one streams, so no item delays the rest. */
 public final class BatchRoute {
 
-    private static final long LINGER_MILLIS = 5;
+    private static final long LINGER_MILLIS = 10;
     private static final int WRITE_BYTES = 64 << 10;
 
     private BatchRoute() {}

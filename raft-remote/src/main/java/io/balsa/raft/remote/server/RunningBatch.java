@@ -79,6 +79,9 @@ public final class RunningBatch implements AutoCloseable {
         if (unanswered > 0 && ready.isEmpty()) {
             wakeOnAny = true;
             wait(anyMillis);
+            if (unanswered > 0) {
+                wait(allMillis); // the rest usually follow at once
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PipedInputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +82,8 @@ class RouterTest {
         chunked.length = LIMITS.maxRequestBytes() + 1;
 
         assertThat(chunked.send(OPEN)).isEqualTo(413);
+        chunked.broken = true;
+        assertThat(chunked.send(OPEN)).isEqualTo(408);
         assertThat(new Fake().with("Content-Length", "99999999999").send(OPEN)).isEqualTo(413);
         assertThat(new Fake().with("Content-Length", "5").send(OPEN)).isEqualTo(400);
     }
@@ -134,6 +137,7 @@ class RouterTest {
         private InetAddress address = InetAddress.getLoopbackAddress();
         private String query = "";
         private boolean secure;
+        private boolean broken;
         private int length;
         private int status;
 
@@ -188,7 +192,7 @@ class RouterTest {
 
         @Override
         public InputStream body() {
-            return new ByteArrayInputStream(new byte[length]);
+            return broken ? new PipedInputStream() : new ByteArrayInputStream(new byte[length]);
         }
 
         @Override
