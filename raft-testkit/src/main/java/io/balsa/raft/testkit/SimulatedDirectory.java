@@ -17,6 +17,16 @@ record SimulatedDirectory(SimulatedDisk disk, String prefix) implements Disk {
     }
 
     @Override
+    public Disk directory(String name) {
+        return disk.directory(prefix + name);
+    }
+
+    @Override
+    public void deleteDirectory() throws IOException {
+        disk.deleteDirectory(prefix);
+    }
+
+    @Override
     public Optional<Closeable> lock(String name) throws IOException {
         disk.requireDirectory(prefix);
         return disk.lock(prefix + name);

@@ -174,6 +174,7 @@ public final class SimulatedDisk implements Disk {
      * crashes and capacity, but its entries are synced separately. Links, faults and rot name its files by relative paths
      * such as {@code db/1.sst}.
      */
+    @Override
     public Disk directory(String path) {
         return new SimulatedDirectory(this, path + "/");
     }
@@ -374,6 +375,14 @@ public final class SimulatedDisk implements Disk {
                 requireCreatable(path);
                 directories.add(prefix);
             });
+        }
+    }
+
+    /** Keeps a directory in which a crash could bring a file back. */
+    void deleteDirectory(String prefix) throws IOException {
+        if (list(prefix).isEmpty()
+                && pendingNames.stream().noneMatch(change -> change.name().startsWith(prefix))) {
+            carryOut(Operation.RENAME, prefix + ".", () -> directories.remove(prefix));
         }
     }
 

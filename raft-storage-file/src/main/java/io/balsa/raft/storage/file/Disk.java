@@ -25,6 +25,21 @@ public interface Disk {
     void createDirectory() throws IOException;
 
     /**
+     * A subdirectory, which must be {@linkplain #createDirectory created} before use. Does no I/O. The default keeps its files in
+     * this directory, with {@code name} and a dot before their names.
+     */
+    default Disk directory(String name) {
+        return new PrefixedDisk(this, name + ".");
+    }
+
+    /**
+     * Deletes this {@linkplain #directory subdirectory} if it is empty. The default keeps it.
+     *
+     * @throws IOException if an empty directory cannot be deleted
+     */
+    default void deleteDirectory() throws IOException {}
+
+    /**
      * Tries to lock a file, creating it if it is missing.
      *
      * @return a handle that releases the lock when closed; empty if this or another process already holds the lock

@@ -122,6 +122,9 @@ final class FileNames {
 
     /** Whether the file is one that only a whole store has. */
     static boolean isStored(String name) {
-        return List.of(IDENTITY, HARD_STATE, MENDING).contains(name) || isSegment(name) || isSnapshot(name);
+        return List.of(IDENTITY, HARD_STATE, MENDING).contains(name)
+                || isSegment(name)
+                || isSnapshot(name)
+                || SharedNames.isStored(name);
     }
 }

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * <pre>
  *   0  u32  magic
  *   4  u32  CRC32C of everything that follows, to the end of the block
- *   8  u32  format version: 1, or 2 in a file set and in the identity of a store that may hold one
+ *   8  u32  format version: 1, or 2 in a file set and in the identity of a store that may hold one; 3 in a shared store's
  *  12  u32  length of the cluster's name
  *  16  u64  node id
  *  24  u64  store id
@@ -26,6 +26,7 @@ final class FileStamp {
     static final int BYTES = 96;
     static final int FORMAT = 1;
     static final int FILE_SET_FORMAT = 2;
+    static final int SHARED_FORMAT = 3;
 
     static final int IDENTITY_MAGIC = 0x42414c49; // "BALI"
     static final int HARD_STATE_MAGIC = 0x42414c48; // "BALH"

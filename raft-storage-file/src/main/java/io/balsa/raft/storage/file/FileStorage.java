@@ -64,8 +64,7 @@ public final class FileStorage implements Storage {
 
     private FileStorage(Builder builder) {
         this.disk = builder.disk;
-        this.settings = new Settings(
-                builder.segmentBytes, builder.snapshotsToKeep, builder.repairFromPeers, builder.scrubBytesPerSecond);
+        this.settings = builder.settings();
     }
 
     /**
@@ -426,6 +425,10 @@ public final class FileStorage implements Storage {
             }
             scrubBytesPerSecond = bytes;
             return this;
+        }
+
+        Settings settings() {
+            return new Settings(segmentBytes, snapshotsToKeep, repairFromPeers, scrubBytesPerSecond);
         }
 
         /** A storage with these settings. */

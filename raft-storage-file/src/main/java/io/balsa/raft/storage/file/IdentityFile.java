@@ -53,6 +53,10 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
         if (!FileStamp.isSound(block, FileStamp.IDENTITY_MAGIC)) {
             throw damaged(disk, "not an identity file, or checksum mismatch");
         }
+        if (FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT && block.limit() == FileStamp.BYTES) {
+            throw new StorageException("the store in " + disk
+                    + " holds the groups of a RaftHost; open it with SharedFileStorage, or name one of its groups");
+        }
         if (!FileStamp.isSupported(block)) {
             throw new StorageException("the store in " + disk + " has format " + FileStamp.formatOf(block)
                     + ", but this version of Balsa supports only format " + FileStamp.FORMAT + " or "
@@ -74,6 +78,10 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
 
     /** Makes sure that the store belongs to the server that asks. */
     void requireOwner(Disk disk, NodeIdentity asking) {
+        requireOwner(disk, identity, asking);
+    }
+
+    static void requireOwner(Disk disk, NodeIdentity identity, NodeIdentity asking) {
         if (!identity.cluster().equals(asking.cluster())) {
             throw new StorageException("the store in " + disk + " belongs to cluster '" + identity.cluster()
                     + "', not to '" + asking.cluster() + "'; give the server a directory of its own");

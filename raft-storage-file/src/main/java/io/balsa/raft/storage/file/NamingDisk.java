@@ -44,6 +44,16 @@ record NamingDisk(Disk disk) implements Disk {
     }
 
     @Override
+    public Disk directory(String name) {
+        return new NamingDisk(disk.directory(name));
+    }
+
+    @Override
+    public void deleteDirectory() throws IOException {
+        disk.deleteDirectory();
+    }
+
+    @Override
     public Optional<Closeable> lock(String name) throws IOException {
         return naming(name, () -> disk.lock(name));
     }

@@ -73,6 +73,18 @@ public final class NioDisk implements Disk {
     }
 
     @Override
+    public Disk directory(String name) {
+        return new NioDisk(directory.resolve(name));
+    }
+
+    @Override
+    public void deleteDirectory() throws IOException {
+        if (list().isEmpty()) {
+            Files.delete(directory);
+        }
+    }
+
+    @Override
     public Optional<Closeable> lock(String name) throws IOException {
         return FileLocks.tryLock(directory.resolve(name), FileLocks.Mode.EXCLUSIVE);
     }

@@ -25,6 +25,11 @@ record ReadOnlyDirectory(Path directory) implements Disk {
     }
 
     @Override
+    public Disk directory(String name) {
+        return new ReadOnlyDirectory(directory.resolve(name));
+    }
+
+    @Override
     public Optional<Closeable> lock(String name) throws IOException {
         return FileLocks.tryLock(directory.resolve(name), FileLocks.Mode.SHARED);
     }

@@ -10,11 +10,17 @@ import java.io.IOException;
 final class Reserve {
 
     private final Disk disk;
+    private final String name;
     private final long bytes;
     private boolean there;
 
     /** Not there yet. */
     Reserve(Disk disk, long bytes) {
+        this(disk, FileNames.RESERVE, bytes);
+    }
+
+    Reserve(Disk disk, String name, long bytes) {
+        this.name = name;
         this.disk = disk;
         this.bytes = bytes;
     }
@@ -29,7 +35,7 @@ final class Reserve {
         if (there) {
             return true;
         }
-        try (DiskFile file = disk.create(FileNames.RESERVE)) {
+        try (DiskFile file = disk.create(name)) {
             there = true;
             file.preallocate(bytes);
             return true;
@@ -51,7 +57,7 @@ final class Reserve {
         boolean was = there;
         if (was) {
             there = false;
-            disk.delete(FileNames.RESERVE);
+            disk.delete(name);
         }
         return was;
     }

@@ -141,6 +141,11 @@ final class SnapshotRecovery {
         deleted++;
     }
 
+    /** The corruption of each snapshot newer than {@link #newest}. */
+    List<CorruptionException> corruption() {
+        return List.copyOf(damaged);
+    }
+
     /** The newest sound one. */
     Optional<SnapshotInfo> newest() {
         return newest;

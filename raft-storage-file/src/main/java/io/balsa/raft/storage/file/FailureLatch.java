@@ -1,0 +1,61 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StorageFullException;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Fails every operation on shared files after the first failure, because a repeated sync could falsely succeed. Thread-safe. */
+final class FailureLatch {
+
+    @FunctionalInterface
+    interface Step {
+        void run() throws IOException;
+    }
+
+    private final Disk disk;
+    private volatile @Nullable Throwable failure;
+
+    FailureLatch(Disk disk) {
+        this.disk = disk;
+    }
+
+    /** Runs a step. Only a full disk leaves the store usable. */
+    void run(String action, Step step) {
+        check();
+        try {
+            step.run();
+        } catch (NoRoomException e) {
+            throw new StorageFullException("no disk space to " + describe(action, e), e);
+        } catch (IOException e) {
+            StorageException failed = new StorageException("cannot " + describe(action, e), e);
+            fail(failed);
+            throw failed;
+        } catch (RuntimeException | Error e) {
+            fail(e);
+            throw e;
+        }
+    }
+
+    private String describe(String action, IOException e) {
+        return action + " in " + disk + ": " + FileStorage.reasonOf(e);
+    }
+
+    synchronized void fail(Throwable cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+    }
+
+    boolean hasFailed() {
+        return failure != null;
+    }
+
+    void check() {
+        Throwable failed = failure;
+        if (failed != null) {
+            throw new StorageException(
+                    "the store in " + disk + " can no longer be used: " + failed.getMessage(), failed);
+        }
+    }
+}

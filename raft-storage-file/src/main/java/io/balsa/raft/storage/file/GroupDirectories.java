@@ -1,0 +1,62 @@
+package io.balsa.raft.storage.file;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The groups' snapshot directories. A group has none until its first snapshot. Thread-safe. */
+final class GroupDirectories {
+
+    private final Disk disk;
+    private final Set<String> existing = ConcurrentHashMap.newKeySet();
+
+    GroupDirectories(Disk disk, List<String> files) {
+        this.disk = disk;
+        existing.addAll(SharedNames.directories(files));
+    }
+
+    Disk of(int group) {
+        return disk.directory(SharedNames.directory(group));
+    }
+
+    boolean exists(int group) {
+        return existing.contains(SharedNames.directory(group));
+    }
+
+    List<String> list(int group) throws IOException {
+        return exists(group) ? of(group).list() : List.of();
+    }
+
+    /** Syncs the shared directory, so the caller must treat a failure like one of the log. */
+    void create(int group) throws IOException {
+        if (!exists(group)) {
+            try {
+                of(group).createDirectory();
+            } catch (IOException e) {
+                throw disk.isFull(e) ? new NoRoomException(e) : e;
+            }
+            existing.add(SharedNames.directory(group));
+        }
+    }
+
+    SnapshotRecovery findSnapshots(CatalogEntry group, long resumeIndex) throws IOException {
+        SnapshotRecovery snapshots =
+                new SnapshotRecovery(of(group.id()), group.owner().identity());
+        snapshots.find(list(group.id()), resumeIndex);
+        return snapshots;
+    }
+
+    /** Durably deletes the group's files. */
+    void delete(int group) throws IOException {
+        if (exists(group)) {
+            Disk directory = of(group);
+            for (String name : directory.list()) {
+                directory.delete(name);
+            }
+            directory.syncDirectory();
+            existing.remove(SharedNames.directory(group));
+            directory.deleteDirectory();
+        }
+    }
+}

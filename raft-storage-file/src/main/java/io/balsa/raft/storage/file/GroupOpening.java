@@ -1,0 +1,166 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StoredState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Reconciles one group's log with its snapshots. Reopening a group that needs no change syncs nothing. */
+final class GroupOpening {
+
+    private final SharedStore store;
+    private final GroupIndex index;
+    private final int id;
+    private final Disk directory;
+    private final StoreOpening.Request request;
+    private SnapshotRecovery snapshots;
+
+    GroupOpening(SharedStore store, GroupIndex index, StoreOpening.Request request) throws IOException {
+        this.store = store;
+        this.index = index;
+        this.request = request;
+        id = index.id();
+        directory = store.directories.of(id);
+        index.log().memberships(store.segments, index::markCorrupt);
+        boolean resumes =
+                index.lastIndex() >= request.resumeIndex() && index.corrupt().isEmpty() && !isRepairing();
+        snapshots = store.directories.findSnapshots(entry(), resumes ? request.resumeIndex() : 0);
+    }
+
+    StoredState recover() throws IOException {
+        if (!store.writer.isSynced(index.lastOffset())) {
+            store.writer.sync();
+        }
+        if (covered().index() > entry().syncedSnapshot()) {
+            directory.syncDirectory();
+        }
+        repair();
+        LogPosition covered = covered();
+        if (!index.has(covered)) {
+            index.update(entry -> entry.withTermAtLeast(covered.term()).restartedAfter(covered));
+        }
+        if (snapshots.newest().isPresent()
+                && request.discardedStore()
+                        .equals(OptionalLong.of(entry().owner().identity().storeId()))
+                && !isAlone()) {
+            discard();
+        }
+        if (covered().index() < entry().syncedSnapshot()) {
+            index.update(entry -> entry.withSyncedSnapshot(0));
+        }
+        if (!isRepairing() && !entry().promised().equals(LogPosition.ZERO)) {
+            store.catalog.update(id, entry -> entry.withPromised(LogPosition.ZERO));
+        }
+        store.catalog.commit(index.catalogVersion());
+        tidy();
+        return state();
+    }
+
+    List<LogPosition> published() {
+        return snapshots.published();
+    }
+
+    /** Drops a log that no snapshot connects to, or in which corruption was found since the host started. */
+    private void repair() throws IOException {
+        if (index.corrupt().isPresent() && index.has(covered())) {
+            index.compact(covered().index());
+        }
+        Optional<CorruptionException> corruption = uncovered(directory, index.baseIndex(), snapshots)
+                .or(() -> index.corrupt().map(run -> run.corruption(store.parts.disk(), id)));
+        if (corruption.isPresent()) {
+            if (!store.parts.settings().repairFromPeers() || isAlone()) {
+                throw corruption.get();
+            }
+            store.report("group " + id + ": " + corruption.get().finding());
+            snapshots = store.directories.findSnapshots(entry(), 0);
+            dropLog();
+        } else {
+            snapshots.corruption().forEach(corrupt -> store.report("group " + id + ": " + corrupt.finding()));
+        }
+    }
+
+    static Optional<CorruptionException> uncovered(Disk directory, long baseIndex, SnapshotRecovery snapshots) {
+        if (snapshots.newest().map(SnapshotInfo::index).orElse(0L) >= baseIndex) {
+            return Optional.empty();
+        }
+        Optional<CorruptionException> first = snapshots.corruption().stream().findFirst();
+        return Optional.of(new CorruptionException(
+                directory.toString(),
+                first.map(CorruptionException::file).orElse("snapshot-*.snap"),
+                first.map(CorruptionException::offset).orElse(0L),
+                baseIndex,
+                first.map(CorruptionException::problem).orElse("a file is missing") + "; the log begins after entry "
+                        + baseIndex + ", and no intact snapshot covers that entry"));
+    }
+
+    private void dropLog() {
+        LogPosition last = index.log().last();
+        index.update(entry -> entry.promising(last).restartedAfter(LogPosition.ZERO));
+    }
+
+    /** The newest snapshot goes last, so that an interrupted call can be repeated. */
+    private void discard() throws IOException {
+        dropLog();
+        store.catalog.commit(index.catalogVersion());
+        for (String name :
+                directory.list().stream().filter(FileNames::isSnapshot).sorted().toList()) {
+            directory.rename(name, name + FileNames.DAMAGED);
+            directory.syncDirectory();
+        }
+        snapshots = store.directories.findSnapshots(entry(), 0);
+    }
+
+    private void tidy() throws IOException {
+        for (String name : store.directories.list(id)) {
+            if (FileNames.isUnfinished(name) || (FileNames.isSetAside(name) && !isRepairing())) {
+                directory.delete(name);
+            }
+        }
+        snapshots.tidy(store.parts.settings().snapshotsToKeep());
+    }
+
+    private StoredState state() throws IOException {
+        CatalogEntry entry = entry();
+        while (true) {
+            ReplayedLog log = index.log();
+            List<WalRun> unread = new ArrayList<>();
+            List<LogEntry> memberships = log.memberships(store.segments, unread::add);
+            if (unread.isEmpty()) {
+                return new StoredState(
+                        entry.owner().identity(),
+                        entry.owner().founding(),
+                        entry.hardState(),
+                        log.base(),
+                        log.last(),
+                        log.termStarts(),
+                        memberships,
+                        snapshots.newest(),
+                        isRepairing() ? entry.promised() : log.last());
+            }
+            if (index.markCorrupt(unread.get(0))) { // otherwise the collector has just moved it
+                throw unread.get(0).corruption(store.parts.disk(), id);
+            }
+        }
+    }
+
+    private CatalogEntry entry() {
+        return store.catalog.entry(id);
+    }
+
+    private LogPosition covered() {
+        return snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+    }
+
+    private boolean isRepairing() {
+        return !index.log().last().isAtLeastAsUpToDateAs(entry().promised());
+    }
+
+    private boolean isAlone() throws IOException {
+        return index.log().isAlone(store.segments, entry().owner(), snapshots.newest());
+    }
+}

@@ -1,0 +1,319 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.Scrub;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One group's view of a shared store. It holds no file or buffer of its own while no snapshot is open. */
+final class GroupStorage implements Storage, Snapshots.Owner {
+
+    private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Opened(GroupIndex index, Snapshots snapshots) {}
+
+    private record CorruptSnapshot(LogPosition last, String finding) {}
+
+    private final SharedStore store;
+    private final int id;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private StoreOpening.Request request = new StoreOpening.Request(0, OptionalLong.empty());
+    private volatile @Nullable Opened opened;
+    private volatile @Nullable CorruptSnapshot corruptSnapshot;
+
+    GroupStorage(SharedStore store, int id) {
+        this.store = store;
+        this.id = id;
+    }
+
+    @Override
+    public StoredState open(NodeIdentity identity, Membership founding) {
+        IdentityFile asking = new IdentityFile(
+                Objects.requireNonNull(identity, "identity"), Objects.requireNonNull(founding, "founding"));
+        if (opened != null) {
+            throw new IllegalStateException("a view of a group can be opened only once; ask for a new one");
+        }
+        store.parts.latch().check();
+        if (store.views.putIfAbsent(id, this) != null) {
+            throw new StorageException(this + " is in use; close its node first");
+        }
+        try {
+            GroupIndex index = store.indexes.get(id);
+            if (index == null) {
+                store.prepare(id, asking);
+                index = store.create(id, asking, LogPosition.ZERO);
+            }
+            Disk directory = store.directories.of(id);
+            store.catalog.entry(id).owner().requireOwner(directory, identity);
+            GroupOpening opening = new GroupOpening(store, index, request);
+            StoredState state = opening.recover();
+            opened = new Opened(
+                    index,
+                    new Snapshots(
+                            directory,
+                            state.identity(),
+                            store.parts.settings().snapshotsToKeep(),
+                            opening.published(),
+                            this));
+            recordSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
+            return state;
+        } catch (IOException e) {
+            throw store.failure("open group " + id, e);
+        } finally {
+            if (opened == null) {
+                store.views.remove(id);
+            }
+        }
+    }
+
+    @Override
+    public void deferSnapshotVerification(long appliedIndex) {
+        request = new StoreOpening.Request(appliedIndex, request.discardedStore());
+    }
+
+    @Override
+    public void discardOnOpen(long storeId) {
+        request = new StoreOpening.Request(request.resumeIndex(), OptionalLong.of(storeId));
+    }
+
+    @Override
+    public void writeHardState(HardState hardState) {
+        Objects.requireNonNull(hardState, "hardState");
+        GroupIndex index = requireWritable().index;
+        if (!hardState.equals(store.catalog.entry(id).hardState())) {
+            store.writer.require(index.update(entry -> entry.withHardState(hardState)));
+        }
+    }
+
+    @Override
+    public void append(EntryRun run) {
+        GroupIndex index = requireWritable().index;
+        if (run.firstIndex() > index.lastIndex() + 1) {
+            throw new IllegalArgumentException(
+                    "the log ends at " + index.lastIndex() + ", so " + run + " would leave a gap");
+        }
+        if (run.firstIndex() <= index.baseIndex()) {
+            throw new IllegalArgumentException(
+                    "the log begins after " + index.baseIndex() + ", so " + run + " is in the compacted prefix");
+        }
+        index.append(store.writer.append(WalLabel.of(store.catalog.entry(id), run), Optional.of(run)));
+    }
+
+    @Override
+    public boolean hasRoom() {
+        requireOpen();
+        return store.writer.hasRoom();
+    }
+
+    /** The host checks the files, once for all groups. */
+    @Override
+    public void checkIntact() {
+        requireOpen();
+    }
+
+    @Override
+    public void sync() {
+        requireWritable();
+        store.writer.sync();
+    }
+
+    @Override
+    public List<EntryRun> read(long from, long to, int maxBytes) {
+        while (true) {
+            GroupIndex index = requireOpen().index;
+            List<WalRun> wanted = index.find(from, to, maxBytes);
+            List<EntryRun> runs = new ArrayList<>(wanted.size());
+            for (WalRun run : wanted) {
+                Optional<EntryRun> whole = store.read(run);
+                if (whole.isPresent()) {
+                    runs.add(whole.get().slice(Math.max(from, run.first()), Math.min(to, run.last())));
+                } else if (index.markCorrupt(run)) {
+                    throw run.corruption(store.parts.disk(), id);
+                }
+            }
+            if (runs.size() == wanted.size()) { // otherwise a segment was collected meanwhile
+                return runs;
+            }
+        }
+    }
+
+    @Override
+    public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
+        SnapshotInfo unfinished = new SnapshotInfo(last, membershipIndex, membership, 0, 0);
+        try {
+            return writableSnapshots().begin(unfinished);
+        } catch (IOException e) {
+            throw store.failure("create a snapshot of group " + id, e);
+        }
+    }
+
+    @Override
+    public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+        Objects.requireNonNull(announced, "announced");
+        try {
+            return writableSnapshots().receive(announced);
+        } catch (IOException e) {
+            throw store.failure("receive a snapshot of group " + id, e);
+        }
+    }
+
+    private Snapshots writableSnapshots() {
+        Snapshots snapshots = requireOpen().snapshots;
+        store.parts.latch().run("create a snapshot directory", () -> store.directories.create(id));
+        return snapshots;
+    }
+
+    @Override
+    public Optional<SnapshotSource> openSnapshot(LogPosition last) {
+        Objects.requireNonNull(last, "last");
+        try {
+            return requireOpen().snapshots.open(last);
+        } catch (IOException e) {
+            throw store.failure("open a snapshot of group " + id, e);
+        }
+    }
+
+    @Override
+    public void installSnapshot(SnapshotInfo snapshot) {
+        Opened group = requireWritable();
+        if (!group.snapshots.has(snapshot.last())) {
+            throw new IllegalArgumentException("there is no " + snapshot + " to install");
+        }
+        if (group.index.has(snapshot.last())) {
+            group.index.compact(snapshot.index());
+        } else {
+            store.writer.require(group.index.update(entry -> entry.restartedAfter(snapshot.last())));
+        }
+        recordSnapshot(snapshot.index());
+    }
+
+    @Override
+    public void compact(long index) {
+        Opened group = requireWritable();
+        long covered = group.snapshots.coveredIndex();
+        if (index > covered || index > group.index.lastIndex()) {
+            throw new IllegalArgumentException("entries up to " + index + " are still needed: the log ends at "
+                    + group.index.lastIndex() + ", and snapshots cover it up to " + covered);
+        }
+        group.index.compact(index);
+        recordSnapshot(covered);
+    }
+
+    /** Saves the next opening a directory sync. Nothing waits for this to become durable. */
+    private void recordSnapshot(long index) {
+        if (index > store.catalog.entry(id).syncedSnapshot()) {
+            store.catalog.update(id, entry -> entry.withSyncedSnapshot(index));
+        }
+    }
+
+    @Override
+    public Scrub scrub() {
+        requireOpen();
+        Optional<Scrub.Damage> corruption = corruption();
+        return corruption.isEmpty() ? Scrub.NEVER : new Scrub(REPORT_PAUSE_NANOS, corruption);
+    }
+
+    Optional<Scrub.Damage> corruption() {
+        Opened group = opened;
+        if (group == null) {
+            return Optional.empty();
+        }
+        Optional<WalRun> run = group.index.corrupt();
+        if (run.isPresent()) {
+            return Optional.of(new Scrub.Damage(
+                    run.get().corruption(store.parts.disk(), id).finding(),
+                    run.get().last()));
+        }
+        CorruptSnapshot snapshot = corruptSnapshot;
+        return snapshot != null && group.snapshots.isNewest(snapshot.last)
+                ? Optional.of(new Scrub.Damage(snapshot.finding, 0))
+                : Optional.empty();
+    }
+
+    void onCorruptSnapshot(LogPosition last, String finding) {
+        corruptSnapshot = new CorruptSnapshot(last, finding);
+    }
+
+    /** A snapshot may be replaced by one with the same position. */
+    void onIntactSnapshot() {
+        corruptSnapshot = null;
+    }
+
+    Optional<LogPosition> newestSnapshot() {
+        return Optional.ofNullable(opened).flatMap(group -> group.snapshots.newest());
+    }
+
+    boolean hasSnapshot() {
+        return newestSnapshot().isPresent();
+    }
+
+    @Override
+    public void freeSpace() {
+        store.writer.releaseSpare();
+    }
+
+    @Override
+    public void allowFileSets() {
+        // Every release that reads a shared store reads file sets.
+    }
+
+    private Opened requireWritable() {
+        Opened group = requireOpen();
+        try {
+            group.snapshots.requireSoundDirectory();
+        } catch (IOException e) {
+            throw store.failure("write group " + id, e);
+        }
+        return group;
+    }
+
+    private Opened requireOpen() {
+        store.parts.latch().check();
+        Opened group = opened;
+        if (group == null) {
+            throw new IllegalStateException(this + " was not opened");
+        }
+        if (closed.get()) {
+            throw new StorageException(this + " is closed");
+        }
+        return group;
+    }
+
+    @Override
+    public void close() {
+        Opened group = opened;
+        if (group == null || closed.getAndSet(true)) {
+            return;
+        }
+        try {
+            recordSnapshot(group.snapshots.coveredIndex());
+            group.snapshots.close();
+        } catch (IOException e) {
+            throw store.failure("close group " + id, e);
+        } finally {
+            store.views.remove(id);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "group " + id + " in " + store.parts.disk();
+    }
+}

@@ -1,0 +1,54 @@
+package io.balsa.raft.storage.file;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The file names of a shared store. */
+final class SharedNames {
+
+    static final List<String> CATALOGS = List.of("catalog-a", "catalog-b");
+    static final String SPARE = "wal-spare" + FileNames.NEW;
+    static final String COLLECTION_RESERVE = "wal-reserve" + FileNames.NEW;
+
+    private static final Pattern SEGMENT = Pattern.compile("wal-[0-7][0-9a-f]{7}\\.seg");
+    private static final Pattern GROUP = Pattern.compile("(group-[0-9]+)(\\..*)?");
+
+    private SharedNames() {}
+
+    static String segment(int number) {
+        return "wal-" + HexFormat.of().toHexDigits(number) + ".seg";
+    }
+
+    static NavigableSet<Integer> segments(List<String> files) {
+        return files.stream()
+                .filter(SEGMENT.asMatchPredicate())
+                .map(name -> HexFormat.fromHexDigits(name, "wal-".length(), name.indexOf('.')))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    static String directory(int group) {
+        return "group-" + group;
+    }
+
+    /** The groups' directories, including those that a {@link PrefixedDisk} emulates. */
+    static List<String> directories(List<String> files) {
+        return files.stream()
+                .map(GROUP::matcher)
+                .filter(Matcher::matches)
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    static boolean isStored(String name) {
+        return CATALOGS.contains(name) || SEGMENT.matcher(name).matches();
+    }
+
+    static boolean isUnfinished(String name) {
+        return name.equals(SPARE) || name.equals(COLLECTION_RESERVE) || FileNames.isUnfinished(name);
+    }
+}

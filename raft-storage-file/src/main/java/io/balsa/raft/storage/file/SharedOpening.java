@@ -1,0 +1,224 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StorageException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Creates or recovers a shared store. It reads everything and decides on repairs before it changes anything. */
+final class SharedOpening {
+
+    private static final int COPY_BYTES = 64 * 1024;
+
+    private final SharedParts parts;
+    private final Disk disk;
+    private final List<String> files;
+    private final CatalogImage image;
+    private final WalReplay replay;
+    private final Catalog catalog;
+    private final WalSegments segments;
+    private final GroupDirectories directories;
+
+    private SharedOpening(SharedParts parts) throws IOException {
+        this.parts = parts;
+        disk = parts.disk();
+        files = disk.list();
+        image = CatalogImage.read(disk, parts.host(), files);
+        replay = WalReplay.of(disk, parts.host().storeId(), image, files);
+        if (replay.needsNewerCatalog()) {
+            throw CatalogImage.lost(disk);
+        }
+        catalog = new Catalog(parts, image);
+        segments = new WalSegments(disk, parts.host().storeId());
+        directories = new GroupDirectories(disk, files);
+    }
+
+    static SharedStore open(Disk disk, Settings settings, NodeIdentity asking) throws IOException {
+        Deque<Closeable> open = new ArrayDeque<>();
+        try {
+            disk.createDirectory();
+            open.push(StoreOpening.lock(disk));
+            if (!disk.list().contains(FileNames.IDENTITY)) {
+                create(new SharedParts(disk, asking, settings, new FailureLatch(disk), new FileWatch(disk)));
+            }
+            NodeIdentity host = readIdentity(disk);
+            IdentityFile.requireOwner(disk, host, asking);
+            SharedParts parts = new SharedParts(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
+            parts.watch().watch(FileNames.LOCK);
+            SharedOpening opening = new SharedOpening(parts);
+            open.push(opening.catalog);
+            open.push(opening.segments);
+            return opening.recover(open.getLast());
+        } catch (IOException | RuntimeException | Error e) {
+            Closing.after(e, () -> Closing.all(open));
+            throw e;
+        }
+    }
+
+    /** The unpublished identity marks the other files as those of an unfinished creation. */
+    private static void create(SharedParts parts) throws IOException {
+        Disk disk = parts.disk();
+        List<String> files = disk.list();
+        List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.NEW)
+                ? files.stream().filter(SharedNames::isStored).toList()
+                : List.of();
+        StoreOpening.requireIdentity(
+                disk, files.stream().filter(name -> !leftovers.contains(name)).toList());
+        for (String name : leftovers) {
+            disk.delete(name);
+        }
+        disk.syncDirectory();
+        StoreOpening.deleteUnfinished(disk);
+        ByteBuffer identity =
+                FileStamp.begin(FileStamp.IDENTITY_MAGIC, FileStamp.BYTES, parts.host(), FileStamp.SHARED_FORMAT);
+        NewFile.prepare(disk, FileNames.IDENTITY, FileStamp.seal(identity), 0).close();
+        disk.syncDirectory();
+        WalSpace.createSegment(disk, 0, parts.settings().segmentBytes());
+        try (Catalog catalog = new Catalog(parts, CatalogImage.empty())) {
+            catalog.rewrite();
+        }
+        NewFile.publish(disk, FileNames.IDENTITY);
+    }
+
+    static NodeIdentity readIdentity(Disk disk) throws IOException {
+        try (DiskFile file = disk.open(FileNames.IDENTITY)) {
+            ByteBuffer block = file.readAll(ByteBuffer.allocate(FileStamp.BYTES + 1), 0);
+            if (FileStamp.isSound(block, FileStamp.IDENTITY_MAGIC)
+                    && FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT) {
+                return FileStamp.identityOf(block);
+            }
+        }
+        throw new StorageException("the store in " + disk + " holds the single group of "
+                + IdentityFile.read(disk).identity()
+                + "; open it with FileStorage, or export a snapshot and import that into a host's directory");
+    }
+
+    private SharedStore recover(Closeable lock) throws IOException {
+        Map<Integer, ReplayedLog> logs = new TreeMap<>();
+        for (int group : catalog.groups(CatalogEntry::isLive)) {
+            logs.put(group, recoverLog(catalog.entry(group)));
+        }
+        boolean abandoned = replay.unattributed().isPresent();
+        disk.syncDirectory();
+        for (String name : files) {
+            if (SharedNames.isUnfinished(name)) {
+                disk.delete(name);
+            }
+        }
+        rewrite(image.file(), 0, Long.MAX_VALUE);
+        WalMark end = abandoned ? startNewLog() : repairTail();
+        catalog.onLogSynced(end);
+        catalog.rewrite();
+        removeSegmentsBefore(abandoned ? end.segment() : image.start().segment());
+        WalWriter writer = new WalWriter(parts, catalog, segments, end, abandoned ? List.of() : replay.unsummarized());
+        SharedStore store = new SharedStore(parts, catalog, segments, writer, directories, lock);
+        logs.forEach(store::addIndex);
+        replay.corruption().keySet().forEach(store.collector::onCorruptSegment);
+        Stream.concat(replay.corruption().values().stream(), replay.unattributed().stream())
+                .forEach(corruption -> store.report(corruption.finding()));
+        return store;
+    }
+
+    /** Returns the usable part of a group's log, and notes in the catalog how far the log reached if that is less. */
+    private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
+        ReplayedLog found = replay.logOf(group);
+        if (replay.unattributed().isEmpty() && found.firstBroken().isEmpty()) {
+            return found;
+        }
+        Optional<SnapshotInfo> snapshot = directories.findSnapshots(group, 0).newest();
+        boolean repairable = parts.settings().repairFromPeers() && !found.isAlone(segments, group.owner(), snapshot);
+        if (replay.unattributed().isPresent()) {
+            long term = Math.max(group.hardState().currentTerm(), found.last().term());
+            if (term > 0 && !repairable) {
+                throw replay.unattributed().get();
+            }
+            LogPosition promised = term == 0 ? LogPosition.ZERO : MendingFile.anythingOf(term);
+            catalog.update(group.id(), entry -> entry.promising(promised).restartedAfter(LogPosition.ZERO));
+            return new ReplayedLog(LogPosition.ZERO, List.of());
+        }
+        ReplayedLog log = found.compactedBy(snapshot);
+        if (snapshot.isPresent()) {
+            directories.of(group.id()).syncDirectory(); // the new base relies on the snapshot
+        }
+        if (log.firstBroken().isPresent() && !group.promised().isAtLeastAsUpToDateAs(log.last())) {
+            if (!repairable) {
+                throw log.firstBroken().get().corruption(disk, group.id());
+            }
+            catalog.update(group.id(), entry -> entry.promising(log.last()));
+        }
+        catalog.update(group.id(), entry -> entry.withBase(log.base()));
+        return log.intactPrefix();
+    }
+
+    /** Skips a number, so that a crash cannot leave an empty segment in place of a missing one. */
+    private WalMark startNewLog() throws IOException {
+        int number = SharedNames.segments(files).stream().reduce(replay.end().segment(), Math::max) + 2;
+        WalSpace.createSegment(disk, number, parts.settings().segmentBytes());
+        catalog.startLogAt(WalMark.startOf(number));
+        return WalMark.startOf(number);
+    }
+
+    private WalMark repairTail() throws IOException {
+        WalMark end = replay.end();
+        for (int number = WalMark.segmentOf(replay.synced()); number <= end.segment(); number++) {
+            rewrite(
+                    SharedNames.segment(number),
+                    Math.max(0, replay.synced() - WalMark.offsetOf(number)),
+                    end.offset() - WalMark.offsetOf(number));
+        }
+        try (DiskFile file = disk.open(SharedNames.segment(end.segment()))) {
+            for (long offset : replay.tornHeaders()) {
+                if (WalMark.segmentOf(offset) == end.segment()) {
+                    file.writeAll(ByteBuffer.allocate(WalHeader.BYTES), WalMark.positionOf(offset));
+                }
+            }
+            file.force();
+        }
+        for (int unused : SharedNames.segments(files).tailSet(end.segment(), false)) {
+            disk.delete(SharedNames.segment(unused));
+        }
+        replay.sealed().forEach(segments::seal);
+        return end;
+    }
+
+    /** After a failed sync, bytes may be readable from the page cache although no later sync would write them. */
+    private void rewrite(String name, long from, long to) throws IOException {
+        try (DiskFile file = disk.open(name)) {
+            long end = Math.min(to, file.size());
+            for (long at = from; at < end; at += COPY_BYTES) {
+                file.writeAll(file.readAll(ByteBuffer.allocate((int) Math.min(COPY_BYTES, end - at)), at), at);
+            }
+            file.force();
+        }
+    }
+
+    /** An abandoned log is set aside until all its groups are repaired. */
+    private void removeSegmentsBefore(int first) throws IOException {
+        boolean repairing = !catalog.groups(group -> group.promised().index() == Long.MAX_VALUE
+                        && !replay.logOf(group).last().isAtLeastAsUpToDateAs(group.promised()))
+                .isEmpty();
+        for (int number : SharedNames.segments(files).headSet(first)) {
+            String name = SharedNames.segment(number);
+            if (repairing) {
+                disk.rename(name, name + FileNames.DAMAGED);
+            } else {
+                disk.delete(name);
+            }
+        }
+        for (String name : files) {
+            if (!repairing && FileNames.isSetAside(name)) {
+                disk.delete(name);
+            }
+        }
+    }
+}

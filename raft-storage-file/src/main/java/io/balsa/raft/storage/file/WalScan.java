@@ -1,0 +1,97 @@
+package io.balsa.raft.storage.file;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.NavigableSet;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the shared log's records through a window. Missing segments read as empty. For one thread. */
+final class WalScan implements Closeable {
+
+    private static final int WINDOW_BYTES = 256 * 1024;
+
+    /** A record with an intact header. */
+    record Found(WalHeader header, WalMark next) {}
+
+    private final Disk disk;
+    private final long storeId;
+    private final NavigableSet<Integer> segments;
+    private ByteBuffer window = ByteBuffer.allocate(0);
+    private long windowPosition;
+    private @Nullable DiskFile file;
+    private int segment = -1;
+    private long size;
+
+    WalScan(Disk disk, long storeId, NavigableSet<Integer> segments) {
+        this.disk = disk;
+        this.storeId = storeId;
+        this.segments = segments;
+    }
+
+    Optional<Found> at(long offset) throws IOException {
+        ByteBuffer bytes = bytes(offset, WalHeader.BYTES);
+        return WalHeader.decode(bytes, offset, storeId).map(header -> new Found(header, header.next(bytes)));
+    }
+
+    /** The record's body if it is intact; valid until the next call. */
+    Optional<ByteBuffer> body(WalHeader header) throws IOException {
+        return Optional.of(bytes(header.at().offset() + WalHeader.BYTES, header.length()))
+                .filter(header::matches);
+    }
+
+    /** The first intact header at or after an offset, in any segment. */
+    Optional<Found> search(long from) throws IOException {
+        for (int number : segments.tailSet(WalMark.segmentOf(from), true)) {
+            long offset = Math.max(from, WalMark.offsetOf(number));
+            while (bytes(offset, WalHeader.BYTES).limit() == WalHeader.BYTES) {
+                int index = (int) (WalMark.positionOf(offset) - windowPosition);
+                for (; index <= window.limit() - WalHeader.BYTES; index += WalHeader.ALIGNMENT) {
+                    if (WalHeader.isCandidate(window, index, offset)
+                            && at(offset).isPresent()) {
+                        return at(offset);
+                    }
+                    offset += WalHeader.ALIGNMENT;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    long sizeOf(int number) throws IOException {
+        if (number != segment) {
+            close();
+            file = segments.contains(number) ? disk.open(SharedNames.segment(number)) : null;
+            size = file == null ? 0 : file.size();
+            segment = number;
+            window.limit(0);
+        }
+        return size;
+    }
+
+    private ByteBuffer bytes(long offset, int length) throws IOException {
+        long position = WalMark.positionOf(offset);
+        if (position + length > sizeOf(WalMark.segmentOf(offset)) || file == null) {
+            return ByteBuffer.allocate(0);
+        }
+        if (position < windowPosition || position + length > windowPosition + window.limit()) {
+            int wanted = (int) Math.max(length, Math.min(WINDOW_BYTES, size - position));
+            window = window.capacity() < wanted ? ByteBuffer.allocate(wanted) : window;
+            file.readAll(window.clear().limit(wanted), position);
+            windowPosition = position;
+        }
+        int index = (int) (position - windowPosition);
+        return window.slice(index, Math.min(length, window.limit() - index));
+    }
+
+    @Override
+    public void close() throws IOException {
+        DiskFile open = file;
+        file = null;
+        segment = -1;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.storage.EntryRun;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The segments of the shared log: how much of each is live, and reads through handles that the writer does not use. Thread-safe. */
+final class WalSegments implements Closeable {
+
+    private static final int MAX_OPEN_FILES = 8;
+
+    /** A finished segment, and the start of the one after it. */
+    record Sealed(int number, long bytes, WalMark next) {}
+
+    private final Disk disk;
+    private final long storeId;
+    private final NavigableMap<Integer, Sealed> sealed = new ConcurrentSkipListMap<>();
+    private final Map<Integer, AtomicLong> liveBytes = new ConcurrentHashMap<>();
+    private final Map<Long, EntryRun> staged = new ConcurrentHashMap<>();
+    private final Map<Integer, DiskFile> handles = new LinkedHashMap<>(MAX_OPEN_FILES, 0.75f, true);
+    private int firstSegment;
+
+    WalSegments(Disk disk, long storeId) {
+        this.disk = disk;
+        this.storeId = storeId;
+    }
+
+    void seal(Sealed segment) {
+        sealed.put(segment.number, segment);
+    }
+
+    /** Oldest first. */
+    List<Sealed> sealed() {
+        return List.copyOf(sealed.values());
+    }
+
+    boolean hasSealed() {
+        return !sealed.isEmpty();
+    }
+
+    boolean isSealed(int segment) {
+        return sealed.containsKey(segment);
+    }
+
+    void addLiveBytes(int segment, long bytes) {
+        liveBytes.computeIfAbsent(segment, number -> new AtomicLong()).addAndGet(bytes);
+    }
+
+    long liveBytes(int segment) {
+        AtomicLong bytes = liveBytes.get(segment);
+        return bytes == null ? 0 : bytes.get();
+    }
+
+    long totalLiveBytes() {
+        return liveBytes.values().stream().mapToLong(AtomicLong::get).sum();
+    }
+
+    /** Serves a run from memory until {@link #onFlushed}. */
+    void onStaged(long offset, EntryRun run) {
+        staged.put(offset, run);
+    }
+
+    void onFlushed() {
+        staged.clear();
+    }
+
+    /** The whole run of a record; empty if it is corrupt or its segment was retired. */
+    Optional<EntryRun> read(WalRun run) throws IOException {
+        EntryRun unwritten = staged.get(run.offset());
+        if (unwritten != null || run.length() == 0) {
+            return Optional.ofNullable(unwritten);
+        }
+        ByteBuffer bytes = readRecord(run);
+        return WalHeader.decode(bytes, run.offset(), storeId)
+                .flatMap(header -> header.runOf(bytes.position(WalHeader.BYTES)));
+    }
+
+    private synchronized ByteBuffer readRecord(WalRun run) throws IOException {
+        if (run.segment() < firstSegment) {
+            return ByteBuffer.allocate(0);
+        }
+        try {
+            return handle(run.segment())
+                    .readAll(ByteBuffer.allocate(WalHeader.BYTES + run.length()), WalMark.positionOf(run.offset()));
+        } catch (IOException e) {
+            Closing.after(e, () -> closeHandle(run.segment())); // an interrupt has closed the channel
+            throw e;
+        }
+    }
+
+    private DiskFile handle(int segment) throws IOException {
+        DiskFile file = handles.get(segment);
+        if (file == null) {
+            if (handles.size() == MAX_OPEN_FILES) {
+                closeHandle(handles.keySet().iterator().next());
+            }
+            file = disk.open(SharedNames.segment(segment));
+            handles.put(segment, file);
+        }
+        return file;
+    }
+
+    private void closeHandle(int segment) throws IOException {
+        DiskFile file = handles.remove(segment);
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    /** Forgets the oldest segment, after any read in progress. */
+    synchronized void retire(int segment) throws IOException {
+        firstSegment = segment + 1;
+        sealed.remove(segment);
+        liveBytes.remove(segment);
+        closeHandle(segment);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        firstSegment = Integer.MAX_VALUE;
+        Closing.all(handles.values());
+        handles.clear();
+    }
+}

@@ -1,0 +1,137 @@
+package io.balsa.raft.storage.file;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The disk space that the shared log holds back: a retired segment for reuse, a reserve for writes in flight, and a segment's
+ * worth for the collector's copies. The writer's lock guards it.
+ */
+final class WalSpace {
+
+    private final Disk disk;
+    private final int segmentBytes;
+    private final WalSegments segments;
+    private final Reserve forWrites;
+    private final Reserve forCopies;
+    private boolean hasSpare;
+    private boolean lentToCollector;
+    private volatile boolean probed;
+    private volatile boolean full;
+
+    WalSpace(Disk disk, int segmentBytes, WalSegments segments) {
+        this.disk = disk;
+        this.segmentBytes = segmentBytes;
+        this.segments = segments;
+        forWrites = new Reserve(disk, Preallocation.next(segmentBytes));
+        forCopies = new Reserve(disk, SharedNames.COLLECTION_RESERVE, segmentBytes + Preallocation.next(segmentBytes));
+    }
+
+    /** Whether {@link #isFull} is current. Neither needs the lock. */
+    boolean isProbed() {
+        return probed;
+    }
+
+    boolean isFull() {
+        return full;
+    }
+
+    /** Thousands of groups ask for space, so a failed probe stands until this call. */
+    void allowProbe() {
+        if (full) {
+            probed = false;
+        }
+    }
+
+    void probe() throws IOException {
+        full = lentToCollector || !(makeReserves() || (releaseSpare() && makeReserves()));
+        probed = true;
+    }
+
+    private boolean makeReserves() throws IOException {
+        return (!segments.hasSealed() || forCopies.make()) && forWrites.make();
+    }
+
+    /** Runs an allocation for a record of this kind, releasing held space until it succeeds. */
+    void allocate(int kind, FailureLatch.Step allocation) throws IOException {
+        while (true) {
+            try {
+                allocation.run();
+                return;
+            } catch (NoRoomException e) {
+                if (!release(kind)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean release(int kind) throws IOException {
+        if (releaseSpare()) {
+            return true;
+        }
+        full = true;
+        probed = false;
+        if (forWrites.giveUp()) {
+            return true;
+        }
+        lentToCollector = kind == WalLabel.MOVED && forCopies.giveUp();
+        return lentToCollector;
+    }
+
+    void requireNotLent() throws NoRoomException {
+        if (lentToCollector) {
+            throw new NoRoomException(new IOException("garbage collection needs the remaining space"));
+        }
+    }
+
+    boolean releaseSpare() throws IOException {
+        if (!hasSpare) {
+            return false;
+        }
+        hasSpare = false;
+        disk.delete(SharedNames.SPARE);
+        return true;
+    }
+
+    /** Makes an empty segment durable. A reused file's old records name other offsets, so they are invalid. */
+    void createSegment(int number) throws IOException {
+        String name = SharedNames.segment(number);
+        if (hasSpare) {
+            hasSpare = false;
+            disk.rename(SharedNames.SPARE, name);
+            disk.syncDirectory();
+        } else {
+            createSegment(disk, number, segmentBytes);
+        }
+        probed = false;
+    }
+
+    static void createSegment(Disk disk, int number, int segmentBytes) throws IOException {
+        String name = SharedNames.segment(number);
+        NewFile.prepare(disk, name, ByteBuffer.allocate(0), Preallocation.first(segmentBytes))
+                .close();
+        NewFile.publish(disk, name);
+        disk.syncDirectory();
+    }
+
+    void recycle(WalSegments.Sealed segment) throws IOException {
+        String name = SharedNames.segment(segment.number());
+        if (hasSpare || full || segment.bytes() > segmentBytes) {
+            disk.delete(name);
+        } else {
+            disk.rename(name, SharedNames.SPARE);
+            hasSpare = true;
+        }
+        lentToCollector = false;
+        if (full) {
+            probe(); // take the reserves back before appends use the space
+        }
+    }
+
+    void releaseAll() throws IOException {
+        releaseSpare();
+        forWrites.giveUp();
+        forCopies.giveUp();
+    }
+}
