@@ -110,6 +110,30 @@ class InstallingSnapshotsTest {
     }
 
     @Test
+    @DisplayName("does not let the apply agent load a replaced entry that is still on the disk")
+    void loadsNoReplacedEntry() {
+        node.close();
+        RaftConfig small =
+                SteppedNode.config().maxCommandBytes(1024).maxPendingBytes(2048).build();
+        node = new SteppedNode(voters(1, 2, 3), small, new MemoryStorage()).start();
+        String large = "x".repeat(1024);
+        node.receive(append(1, THREE, at(0, 0), 0, large, "replaced"));
+        // The log agent stalls from here on, and the new entry 2 does not fit into the apply queue.
+        node.transport.receive(append(3, TWO, at(1, 1), 2, large));
+        List.of("consensus", "apply", "apply").forEach(node.agents::step);
+        assertThat(node.status().appliedIndex()).isEqualTo(1);
+        List<Long> appliedAfter = new ArrayList<>();
+        node.recorder.before = () -> appliedAfter.add(node.status().appliedIndex());
+        node.agents.makeEager("apply", "load");
+
+        node.transport.receive(piece(0, content.length));
+        List.of("consensus", "snapshot", "consensus").forEach(node.agents::step);
+
+        assertThat(node.status().appliedIndex()).isEqualTo(100);
+        assertThat(appliedAfter).isEmpty();
+    }
+
+    @Test
     @DisplayName("is news enough: one of our own that could not be taken is not tried again, and nobody waits for that")
     void leavesNothingToTryAgain() {
         node.close();

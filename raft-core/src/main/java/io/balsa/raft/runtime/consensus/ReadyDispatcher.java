@@ -67,6 +67,7 @@ public final class ReadyDispatcher {
         // The apply agent needs the futures and any installed snapshot before it sees the commit index.
         requests.settle(ready, core);
         ready.snapshots().install().ifPresent(apply::install);
+        committed.loadableUpTo(loadableIndex); // in case publishDurableIndex withheld it
         if (ready.commitIndex() > committed.commitIndex()) {
             committed.commit(ready.commitIndex(), ready.committed());
             apply.wake();
@@ -88,11 +89,21 @@ public final class ReadyDispatcher {
     void publishDurableIndex(RaftCore core) {
         if (core.durableIndex() != loadableIndex) {
             loadableIndex = core.durableIndex();
-            committed.loadableUpTo(loadableIndex);
+            if (!mayInstall(core)) {
+                committed.loadableUpTo(loadableIndex);
+            }
             if (apply.appliedIndex() < committed.commitIndex()) {
                 apply.wake();
             }
         }
+    }
+
+    /**
+     * Whether the next Ready may install a snapshot. The snapshot's index is durable, but the disk may still hold replaced
+     * entries below it, so the apply agent must see the snapshot before that index.
+     */
+    private boolean mayInstall(RaftCore core) {
+        return core.baseIndex() > committed.commitIndex() && core.hasReady();
     }
 
     void releaseSnapshots(RaftCore core) {
