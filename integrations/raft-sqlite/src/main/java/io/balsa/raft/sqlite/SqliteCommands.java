@@ -8,8 +8,8 @@ import java.sql.SQLException;
  * The application's logic for a {@link SqliteStateMachine}. Methods are called one at a time, and an exception stops the node.
  *
  * <p>The SQL must be deterministic: no {@code random()}, current time, temporary tables or connection counters such as
- * {@code total_changes()}, and an {@code ORDER BY} wherever order matters. Close statements before returning, and do not keep
- * the connection, which a restore replaces.
+ * {@code total_changes()} or an earlier command's {@code last_insert_rowid()}, and an {@code ORDER BY} wherever order matters.
+ * Close statements before returning, and do not keep the connection, which a restore replaces.
  */
 @FunctionalInterface
 public interface SqliteCommands {

@@ -74,7 +74,11 @@ final class WriteConnection implements SQLiteCommitListener {
         try {
             return query.run(db);
         } finally {
-            Sqlite.execute(db, "PRAGMA query_only = OFF");
+            if (committed) { // outside RaftNode.read, a query can run in the middle of a batch
+                forceRebuild();
+            } else {
+                Sqlite.execute(db, "PRAGMA query_only = OFF");
+            }
         }
     }
 

@@ -152,6 +152,26 @@ final class SqliteStateMachineTest implements DatabaseUnderTest<SqliteStateMachi
     }
 
     @Test
+    void aQueryThatCommitsPartOfABatchForcesARebuild() {
+        try (SqliteStateMachine machine = withOneRow()) {
+            apply(machine, INSERT);
+            assertThatThrownBy(() -> {
+                        machine.query(db -> {
+                            db.commit();
+                            return 0;
+                        });
+                        machine.commit(POSITION);
+                    })
+                    .hasMessageContaining("ended the transaction");
+        }
+
+        try (SqliteStateMachine machine = create(directory)) {
+            machine.open(records::put);
+            assertThat(records).isEmpty();
+        }
+    }
+
+    @Test
     void savepointsAndCaughtViolationsKeepTheBatch() {
         try (SqliteStateMachine machine = withOneRow()) {
             machine.levelChanged(1, 2);
