@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -25,12 +27,17 @@ import org.rocksdb.WriteOptions;
 /**
  * The native handles of one open database. The data is in the default column family and the library's records are in a second
  * one; atomic flushes keep both at the same batch. Not thread-safe.
+ *
+ * <p>Small transactions stay in the batch and share one write, with only the last value of each record. Reads see them there,
+ * and a crash would lose them from the memtable as well.
  */
 final class OpenDatabase implements AutoCloseable {
 
     private static final int RETAINED_INFO_LOGS = 4;
     private static final int MAX_INFO_LOG_BYTES = 16 << 20;
     private static final int MAX_MANIFEST_BYTES = 4 << 20; // each checkpoint copies the manifest
+    private static final int MAX_HELD_TRANSACTIONS = 32;
+    private static final int MAX_HELD_BYTES = 8 << 10;
 
     static {
         RocksDB.loadLibrary();
@@ -46,8 +53,12 @@ final class OpenDatabase implements AutoCloseable {
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
     private final List<ColumnFamilyHandle> families = new ArrayList<>();
+    private final Map<Long, byte[]> heldRecords = new TreeMap<>();
+    private final LongConsumer onWrite = this::countBytes;
     private final RocksDB db;
     private final ColumnFamilyHandle records;
+    private int heldTransactions; // committed but not written; the batch's latest save point follows them
+    private long batchBytes;
 
     OpenDatabase(Path directory, RocksCommands commands) throws RocksDBException {
         List<ColumnFamilyDescriptor> descriptors = List.of(
@@ -68,11 +79,15 @@ final class OpenDatabase implements AutoCloseable {
     }
 
     ScopedBatch forReading() {
-        return new ScopedBatch(db, batch, readOptions, ScopedBatch.Access.READ);
+        return new ScopedBatch(db, batch, readOptions, ScopedBatch.Access.READ, onWrite);
     }
 
     ScopedBatch forWriting() {
-        return new ScopedBatch(db, batch, readOptions, ScopedBatch.Access.WRITE);
+        return new ScopedBatch(db, batch, readOptions, ScopedBatch.Access.WRITE, onWrite);
+    }
+
+    private void countBytes(long bytes) {
+        batchBytes += bytes;
     }
 
     void reportRecords(RecordSink sink) throws RocksDBException {
@@ -86,21 +101,41 @@ final class OpenDatabase implements AutoCloseable {
 
     /** Changes that replace all records are also flushed, so that a crash does not undo a restore. */
     void commit(RecordChanges changes) throws RocksDBException {
+        int transactions = heldTransactions + 1;
+        heldTransactions = 0; // after a failure, close must not write these records without their data
         List<Long> removals = new ArrayList<>(changes.removals());
         if (changes.replacesAll()) {
+            heldRecords.clear();
             reportRecords((key, value) -> removals.add(key));
         }
         for (long key : removals) {
+            heldRecords.remove(key);
             batch.delete(records, encode(key));
+            countBytes(Long.BYTES);
         }
-        for (Map.Entry<Long, byte[]> record : changes.puts().entrySet()) {
+        changes.puts().forEach((key, value) -> {
+            heldRecords.put(key, value);
+            countBytes(value.length);
+        });
+        if (changes.replacesAll()) {
+            flush();
+        } else if (transactions >= MAX_HELD_TRANSACTIONS || batchBytes >= MAX_HELD_BYTES) {
+            write();
+        } else {
+            batch.setSavePoint();
+            heldTransactions = transactions;
+        }
+    }
+
+    private void write() throws RocksDBException {
+        for (Map.Entry<Long, byte[]> record : heldRecords.entrySet()) {
             batch.put(records, encode(record.getKey()), record.getValue());
         }
         db.write(writeOptions, batch);
+        heldTransactions = 0;
         batch.clear();
-        if (changes.replacesAll()) {
-            flush();
-        }
+        heldRecords.clear();
+        batchBytes = 0;
     }
 
     private static byte[] encode(long key) {
@@ -114,18 +149,27 @@ final class OpenDatabase implements AutoCloseable {
         }
     }
 
-    private void flush() throws RocksDBException {
+    /** Makes all transactions durable. None may be open. */
+    void flush() throws RocksDBException {
+        write();
         try (FlushOptions flush = new FlushOptions()) {
             db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), families);
         }
     }
 
-    /** Discards the batch. RocksDB flushes the committed ones; if that fails, the node replays them. */
+    /** Discards the open transaction. RocksDB flushes the committed ones; if that fails, the node replays them. */
     @Override
-    public void close() {
-        families.forEach(ColumnFamilyHandle::close);
-        db.close();
-        releaseHandles();
+    public void close() throws RocksDBException {
+        try {
+            if (heldTransactions > 0) {
+                batch.rollbackToSavePoint();
+                write();
+            }
+        } finally {
+            families.forEach(ColumnFamilyHandle::close);
+            db.close();
+            releaseHandles();
+        }
     }
 
     private void releaseHandles() {

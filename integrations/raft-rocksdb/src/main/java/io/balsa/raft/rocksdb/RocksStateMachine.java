@@ -146,15 +146,16 @@ public final class RocksStateMachine implements DurableStateMachine, FileSnapsho
     public synchronized void close() {
         try (directory) {
             closeDatabase();
-        } catch (IOException e) {
+        } catch (IOException | RocksDBException e) {
             throw failure("close", e);
         }
     }
 
-    private void closeDatabase() {
-        if (database != null) {
-            database.close();
-            database = null;
+    private void closeDatabase() throws RocksDBException {
+        OpenDatabase closing = database;
+        database = null;
+        if (closing != null) {
+            closing.close();
         }
     }
 

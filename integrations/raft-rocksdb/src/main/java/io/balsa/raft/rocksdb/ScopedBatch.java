@@ -1,6 +1,7 @@
 package io.balsa.raft.rocksdb;
 
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -20,13 +21,15 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     private final RocksDB db;
     private final WriteBatchWithIndex batch;
     private final ReadOptions readOptions;
+    private final LongConsumer onWrite; // takes the bytes added to the batch
     private Access access;
 
-    ScopedBatch(RocksDB db, WriteBatchWithIndex batch, ReadOptions readOptions, Access access) {
+    ScopedBatch(RocksDB db, WriteBatchWithIndex batch, ReadOptions readOptions, Access access, LongConsumer onWrite) {
         this.db = db;
         this.batch = batch;
         this.readOptions = readOptions;
         this.access = access;
+        this.onWrite = onWrite;
     }
 
     @Override
@@ -56,12 +59,14 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     public void put(byte[] key, byte[] value) throws RocksDBException {
         requireWritable();
         batch.put(key, value);
+        onWrite.accept((long) key.length + value.length);
     }
 
     @Override
     public void delete(byte[] key) throws RocksDBException {
         requireWritable();
         batch.delete(key);
+        onWrite.accept(key.length);
     }
 
     private void requireWritable() {

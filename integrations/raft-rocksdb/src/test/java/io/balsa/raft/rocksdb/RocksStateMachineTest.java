@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
@@ -121,6 +123,28 @@ final class RocksStateMachineTest implements DatabaseUnderTest<RocksStateMachine
         try (RocksStateMachine machine = create(directory)) {
             machine.open(records::put);
             assertThat(records).hasSizeBetween(1, 8).hasSameSizeAs(state(machine));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {31, 32, 34})
+    void closingKeepsSmallTransactionsAndDiscardsTheOpenOne(int count) {
+        List<String> committed;
+        try (RocksStateMachine machine = create(directory)) {
+            machine.open(records::put);
+            for (long index = 1; index <= count; index++) {
+                byte[] data = command((int) index);
+                machine.apply(new Command(index, 1, ByteBuffer.wrap(data)));
+                machine.commit(new RecordChanges(false, List.of((index - 1) % 2), Map.of(index % 2, data)));
+            }
+            committed = state(machine);
+            machine.apply(COMMAND);
+        }
+
+        try (RocksStateMachine machine = create(directory)) {
+            machine.open(records::put);
+            assertThat(state(machine)).hasSize(3).isEqualTo(committed);
+            assertThat(records).hasSize(1).containsEntry(count % 2L, command(count));
         }
     }
 
