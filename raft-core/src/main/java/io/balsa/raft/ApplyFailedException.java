@@ -14,7 +14,7 @@ public final class ApplyFailedException extends IllegalStateException {
     /** The last suspect index. */
     private final long lastIndex;
 
-    /** A failure of the entry at this index. {@link StateMachine#applyAll} throws it to identify a command. */
+    /** A failure of the entry at this index. {@link BatchStateMachine#applyAll} throws it to identify a command. */
     public ApplyFailedException(long index, Throwable cause) {
         this(index, index);
         initCause(cause);

@@ -5,7 +5,7 @@ package io.balsa.raft;
  * position, sessions, result hashes, membership and feature levels) there as opaque records, in the same transaction as the
  * data, and resumes from them without reading a snapshot.
  *
- * <p><b>Transactions.</b> All writes of {@link #apply}, {@link #applyAll} and {@link #levelChanged} since the last
+ * <p><b>Transactions.</b> All writes of {@link #apply}, {@code applyAll} and {@link #levelChanged} since the last
  * {@link #commit} form one transaction, in which each command sees the writes of earlier ones. Queries, snapshot captures and
  * restores begin only between transactions. If one of these three methods or {@code commit} throws, the node stops and calls
  * only {@link #close}.

@@ -2,8 +2,6 @@ package io.balsa.raft;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,28 +28,6 @@ public interface StateMachine {
      * @return the result for the proposer on this node; may be empty, never null
      */
     byte[] apply(Command command);
-
-    /**
-     * Applies consecutive commands; override it to share work between them. Batch boundaries differ between nodes, so state and
-     * results must equal those of calling {@link #apply} on each command in order, as the default does. Session commands always
-     * go to {@code apply}, because a duplicate needs the earlier result.
-     *
-     * <p>Iterate with {@code commands.forEach}: each command then counts as progress for the health check, and an exception is
-     * reported with its command's index. Any other exception is reported with the batch's index range, unless it is an
-     * {@link ApplyFailedException}. Every exception stops the node.
-     *
-     * @param commands unmodifiable and not empty; valid during the call
-     * @return one result per command, in order; none is null
-     */
-    default List<byte[]> applyAll(List<Command> commands) {
-        List<byte[]> results = new ArrayList<>(commands.size());
-        commands.forEach(command -> {
-            byte[] result = apply(command);
-            // Copied, because apply may reuse its array before the node hashes the results.
-            results.add(result == null || result.length == 0 ? result : result.clone());
-        });
-        return results;
-    }
 
     /**
      * Reports that the cluster's application level rose; see {@link FeatureAdmin}. Every node calls it at the same position in the

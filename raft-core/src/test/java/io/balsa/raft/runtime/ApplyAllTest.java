@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ApplyFailedException;
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.runtime.agent.NodeParts;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,9 +29,10 @@ import org.junit.jupiter.api.Test;
 /** Batch apply on a state machine that is not durable. Node 1 applies singly; the others override applyAll. */
 final class ApplyAllTest {
 
-    private static final StateMachine ECHO = Command::data;
+    private static final BatchStateMachine ECHO = Command::data;
 
     private final List<Integer> batchSizes = new ArrayList<>();
+    private final List<String> proxyCalls = new ArrayList<>();
     private Function<List<Command>, List<byte[]>> batch = ECHO::applyAll;
     private final SteppedCluster cluster = new SteppedCluster(
             voters(1, 2, 3),
@@ -38,14 +41,14 @@ final class ApplyAllTest {
                     parts.cluster(),
                     parts.self(),
                     parts.founding(),
-                    parts.self().equals(ONE) ? ECHO : new Batching(),
+                    parts.self().equals(ONE) ? intercepted() : new Batching(),
                     parts.storage(),
                     parts.transport(),
                     parts.config(),
                     Runnable::run));
     private long first;
 
-    private final class Batching implements StateMachine {
+    private final class Batching implements BatchStateMachine {
         @Override
         public byte[] apply(Command command) {
             return command.data();
@@ -56,6 +59,14 @@ final class ApplyAllTest {
             batchSizes.add(commands.size());
             return batch.apply(commands);
         }
+    }
+
+    private StateMachine intercepted() {
+        return (StateMachine) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StateMachine.class}, (proxy, method, arguments) -> {
+                    proxyCalls.add(method.getName());
+                    return method.invoke(ECHO, arguments);
+                });
     }
 
     @AfterEach
@@ -84,9 +95,16 @@ final class ApplyAllTest {
     }
 
     @Test
+    void aProxyOfAnOrdinaryStateMachineInterceptsEachCommand() {
+        propose(3);
+
+        assertThat(proxyCalls).containsExactly("apply", "apply", "apply");
+    }
+
+    @Test
     void aBatchHasTheResultsAndHashesOfSingleApplies() {
         byte[] reused = new byte[1];
-        StateMachine reusing = command -> {
+        BatchStateMachine reusing = command -> {
             command.buffer().get(reused);
             return reused;
         };
@@ -107,7 +125,7 @@ final class ApplyAllTest {
 
     @Test
     void theDefaultLoopNamesTheFailedCommand() {
-        StateMachine failsAtSecond = command -> new byte[-command.data()[0]];
+        BatchStateMachine failsAtSecond = command -> new byte[-command.data()[0]];
         batch = failsAtSecond::applyAll;
 
         assertThat(failureOfThree())

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.DurableStateMachine;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A simulation of a user's state machine")
 class SimulationCapabilitiesTest {
 
-    private static final class WrongBatches implements StateMachine {
+    private static final class WrongBatches implements BatchStateMachine {
 
         @Override
         public byte[] apply(Command command) {

@@ -17,7 +17,6 @@ import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.ReplicatedState;
-import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.ArrayList;
@@ -427,7 +426,7 @@ public final class ApplyAgent extends AbstractAgent {
         assert run.contains(first) : run + " does not follow " + position.last();
         probe.onApplying(run, first, lastIndex);
         List<byte[]> results =
-                run.kind() == EntryKind.COMMAND ? applyAll(run, first, lastIndex) : applyEach(run, first, lastIndex);
+                replicated.isBatch(run) ? applyAll(run, first, lastIndex) : applyEach(run, first, lastIndex);
         if (stopped) {
             return; // abandoned meanwhile
         }

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.ApplyFailedException;
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.Levels;
 import io.balsa.raft.StateMachine;
@@ -121,13 +122,18 @@ public final class ReplicatedState implements SnapshotContent.Library {
         }
     }
 
+    /** Whether this run goes to {@link #applyAll}. */
+    public boolean isBatch(EntryRun run) {
+        return run.kind() == EntryKind.COMMAND && stateMachine instanceof BatchStateMachine;
+    }
+
     /** Applies plain commands with one call of the state machine, and returns their results. */
     public List<byte[]> applyAll(EntryRun run, long first, long last, Runnable afterEach) {
         requireMinimumLevel();
         CommandBatch commands = new CommandBatch(run, first, last, afterEach);
         List<byte[]> results;
         try {
-            List<byte[]> returned = stateMachine.applyAll(commands);
+            List<byte[]> returned = ((BatchStateMachine) stateMachine).applyAll(commands);
             if (returned == null || returned.size() != commands.size()) {
                 throw new IllegalStateException(
                         "applyAll returned " + (returned == null ? "null" : returned.size() + " results") + " for "

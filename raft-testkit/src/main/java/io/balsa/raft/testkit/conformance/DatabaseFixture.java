@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.conformance;
 
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.RecordChanges;
@@ -156,8 +157,8 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         }
 
         void applyAll(int count) {
-            machine()
-                    .applyAll(Stream.generate(this::nextCommand).limit(count).toList())
+            BatchStateMachine batching = machine() instanceof BatchStateMachine own ? own : machine()::apply;
+            batching.applyAll(Stream.generate(this::nextCommand).limit(count).toList())
                     .forEach(result -> results.add(HexFormat.of().formatHex(result)));
         }
 

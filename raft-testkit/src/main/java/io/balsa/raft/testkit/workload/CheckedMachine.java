@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.SnapshotWriter;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A user's state machine, in one life of a server. Whatever it does, the node goes on; the run ends because of it. */
-final class CheckedMachine<M extends StateMachine> implements StateMachine {
+final class CheckedMachine<M extends StateMachine> implements BatchStateMachine {
 
     /** Who looks at what a state machine says. */
     interface Judge<M extends StateMachine> {
@@ -41,7 +42,6 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
     private final M machine;
     private final Judge<M> judge;
     private final Resources resources;
-    private final boolean batches;
     private boolean restored;
     private long lastIndex;
     private byte[] lastResult = new byte[0];
@@ -53,9 +53,6 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
         this.machine = machine;
         this.judge = judge;
         this.resources = resources;
-        batches = Arrays.stream(machine.getClass().getMethods())
-                .anyMatch(method ->
-                        method.getName().equals("applyAll") && method.getDeclaringClass() != StateMachine.class);
     }
 
     M machine() {
@@ -81,14 +78,14 @@ final class CheckedMachine<M extends StateMachine> implements StateMachine {
         return check(command, Reply.of(machine, command));
     }
 
-    /** Without an override, commands are checked one by one, which attributes a failure to the right one. */
+    /** Other state machines are checked command by command, which attributes a failure to the right one. */
     @Override
     public List<byte[]> applyAll(List<Command> commands) {
-        if (!batches) {
-            return StateMachine.super.applyAll(commands);
+        if (!(machine instanceof BatchStateMachine batching)) {
+            return BatchStateMachine.super.applyAll(commands);
         }
         List<byte[]> results = new ArrayList<>();
-        for (Reply reply : Reply.ofAll(machine, commands)) {
+        for (Reply reply : Reply.ofAll(batching, commands)) {
             results.add(check(commands.get(results.size()), reply));
         }
         return results;

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.workload;
 
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import java.util.Arrays;
@@ -33,7 +34,7 @@ final class Reply {
     }
 
     /** Applies a batch. If it fails, so does each of its commands. */
-    static List<Reply> ofAll(StateMachine machine, List<Command> commands) {
+    static List<Reply> ofAll(BatchStateMachine machine, List<Command> commands) {
         Reply failure;
         try {
             List<byte[]> results = machine.applyAll(commands);

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.world;
 
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FileCapture;
@@ -35,7 +36,7 @@ record HostedMachine(
         return checkpoints.isPresent() ? new WithFiles(this) : new Basic(this);
     }
 
-    /** The state machine for a node that calls {@link StateMachine#applyAll}. */
+    /** The state machine for a node that calls {@link BatchStateMachine#applyAll}. */
     StateMachine batched() {
         if (database.isPresent()) {
             return checkpoints.isPresent() ? new DurableBatchedWithFiles(this) : new DurableBatched(this);
@@ -87,12 +88,14 @@ record HostedMachine(
         }
     }
 
-    private interface Batches extends Base {
+    private interface Batches extends Base, BatchStateMachine {
 
         @Override
         default List<byte[]> applyAll(List<Command> commands) {
             host().coverage.count(Counter.BATCHES_APPLIED, commands.size() > 1 ? 1 : 0);
-            return host().forWriting().applyAll(commands);
+            return host().forWriting() instanceof BatchStateMachine batching
+                    ? batching.applyAll(commands)
+                    : BatchStateMachine.super.applyAll(commands);
         }
     }
 

@@ -1,0 +1,33 @@
+package io.balsa.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A state machine that applies consecutive commands in one call. A {@link DurableStateMachine} gets many commands per
+ * transaction without it.
+ */
+public interface BatchStateMachine extends StateMachine {
+
+    /**
+     * Applies consecutive commands; override it to share work between them. Batch boundaries differ between nodes, so state and
+     * results must equal those of calling {@link #apply} on each command in order, as the default does. Session commands always
+     * go to {@code apply}, because a duplicate needs the earlier result.
+     *
+     * <p>Iterate with {@code commands.forEach}: each command then counts as progress for the health check, and an exception is
+     * reported with its command's index. Any other exception is reported with the batch's index range, unless it is an
+     * {@link ApplyFailedException}. Every exception stops the node.
+     *
+     * @param commands unmodifiable and not empty; valid during the call
+     * @return one result per command, in order; none is null
+     */
+    default List<byte[]> applyAll(List<Command> commands) {
+        List<byte[]> results = new ArrayList<>(commands.size());
+        commands.forEach(command -> {
+            byte[] result = apply(command);
+            // Copied, because apply may reuse its array before the node hashes the results.
+            results.add(result == null || result.length == 0 ? result : result.clone());
+        });
+        return results;
+    }
+}
