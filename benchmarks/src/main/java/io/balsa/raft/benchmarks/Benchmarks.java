@@ -3,6 +3,7 @@ package io.balsa.raft.benchmarks;
 import io.balsa.raft.benchmarks.cluster.ClusterCommand;
 import io.balsa.raft.benchmarks.cluster.DatabaseCommand;
 import io.balsa.raft.benchmarks.cluster.FailoverCommand;
+import io.balsa.raft.benchmarks.cluster.GroupsCommand;
 import io.balsa.raft.benchmarks.cluster.OpenLoopCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
 import io.balsa.raft.benchmarks.cluster.RemoteCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Spec;
             StalledCommand.class,
             FailoverCommand.class,
             RestartCommand.class,
+            GroupsCommand.class,
             DatabaseCommand.class,
             RecordsCommand.class,
             TransportBenchmark.class

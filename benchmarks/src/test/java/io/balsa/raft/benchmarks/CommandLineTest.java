@@ -43,6 +43,7 @@ final class CommandLineTest {
                 "reads --policy linearizable,lease,local",
                 "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
+                "groups --parts idle,failover --groups 1,10_000",
                 "database --state-mib 512,5120",
                 "records --databases sqlite --sessions 0,16",
                 "restart --entries 1000000",
@@ -72,6 +73,8 @@ final class CommandLineTest {
                 "cluster --sync-delay 1",
                 "failover --trials 0",
                 "database --state-mib 0",
+                "groups --groups 0",
+                "groups --parts busy",
                 "nothing"
             })
     void nonsense(String line) {

@@ -71,8 +71,36 @@ final class ChildProcess implements AutoCloseable {
      * @throws IOException if the process is gone
      */
     String ask(String question) throws IOException {
+        send(question);
+        return awaitReply(question);
+    }
+
+    /** Asks all at once. Reads every reply before it reports a refusal, so that the processes stay usable. */
+    static List<String> askAll(List<ChildProcess> processes, String question) throws IOException {
+        for (ChildProcess process : processes) {
+            process.send(question);
+        }
+        List<String> replies = new ArrayList<>();
+        List<String> refusals = new ArrayList<>();
+        for (ChildProcess process : processes) {
+            try {
+                replies.add(process.awaitReply(question));
+            } catch (IllegalStateException e) {
+                refusals.add(e.getMessage());
+            }
+        }
+        if (!refusals.isEmpty()) {
+            throw new IllegalStateException(String.join("; ", refusals));
+        }
+        return replies;
+    }
+
+    private void send(String question) throws IOException {
         to.write(question + "\n");
         to.flush();
+    }
+
+    private String awaitReply(String question) throws IOException {
         for (String line = from.readLine(); line != null; line = from.readLine()) {
             if (line.startsWith(Conversation.ANSWER + "ok ")) {
                 return line.substring(Conversation.ANSWER.length() + 3);

@@ -28,6 +28,7 @@ final class ProcessGroup implements AutoCloseable {
     private static final long ASK_MILLIS = 100;
     private static final long LOOK_MILLIS = 10;
 
+    private final String label;
     private final Subject subject;
     private final Path dir;
     private final ProcessOptions options;
@@ -37,7 +38,9 @@ final class ProcessGroup implements AutoCloseable {
     private final Map<Integer, ChildProcess> stalled = new TreeMap<>();
 
     /** A group that does not run yet. */
-    ProcessGroup(Subject subject, Path dir, ProcessOptions options, Set<NodeOption> nodeOptions) throws IOException {
+    ProcessGroup(String label, Subject subject, Path dir, ProcessOptions options, Set<NodeOption> nodeOptions)
+            throws IOException {
+        this.label = label;
         this.subject = subject;
         this.dir = dir;
         this.options = options;
@@ -71,14 +74,25 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     private void start(int id, Set<NodeOption> nodeOptions) throws IOException {
-        String name = subject.label() + "-" + id;
+        String name = label + "-" + id;
         NodeProcess.ServerFiles files = new NodeProcess.ServerFiles(dir.resolve(name), options.syncDelay());
         List<String> arguments = NodeProcess.arguments(subject, id, ports, files, nodeOptions);
         processes.put(id, new ChildProcess(name, options.jvm(), arguments));
     }
 
+    /** The running processes, by id. */
+    List<ChildProcess> processes() {
+        return List.copyOf(processes.values());
+    }
+
+    /** Kills a process if it still runs, and starts another on its files. */
+    void replace(ChildProcess process) throws IOException, InterruptedException {
+        process.kill();
+        start(idOf(process), nodeOptions);
+    }
+
     String label() {
-        return subject.label();
+        return label;
     }
 
     /** The machine and the JVM, as a process under test sees them. */
@@ -93,24 +107,33 @@ final class ProcessGroup implements AutoCloseable {
      */
     Map<String, Double> measure(LoadOrder order, int warmupSeconds, int seconds)
             throws IOException, InterruptedException {
-        ChildProcess leader = awaitLeader();
+        return measure(List.of(awaitLeader()), order, warmupSeconds, seconds);
+    }
+
+    /** Measures with a load in each of these processes. The first counts as the leader. */
+    Map<String, Double> measure(List<ChildProcess> loaded, LoadOrder order, int warmupSeconds, int seconds)
+            throws IOException, InterruptedException {
+        ChildProcess leader = loaded.get(0);
         List<ChildProcess> followers = new ArrayList<>(processes.values());
         followers.remove(leader);
-        leader.ask(order.words());
+        ChildProcess.askAll(loaded, order.words());
         TimeUnit.SECONDS.sleep(warmupSeconds);
         Machine before = Machine.look();
         Counters leaderBefore = leader.counters();
         List<Counters> followersBefore = counters(followers);
-        leader.ask("begin");
+        ChildProcess.askAll(loaded, "begin");
         TimeUnit.SECONDS.sleep(seconds);
-        LoadResult result = LoadResult.ofLine(leader.ask("end"));
+        LoadResult result = ChildProcess.askAll(loaded, "end").stream()
+                .map(LoadResult::ofLine)
+                .reduce(LoadResult::plus)
+                .orElseThrow();
         Counters leaderUsed = leader.counters().minus(leaderBefore);
         List<Counters> followersUsed = counters(followers);
         for (int i = 0; i < followers.size(); i++) {
             followersUsed.set(i, followersUsed.get(i).minus(followersBefore.get(i)));
         }
         Machine used = Machine.look().since(before);
-        leader.ask("stop");
+        ChildProcess.askAll(loaded, "stop");
         return new ClusterUsage(leaderUsed, followersUsed, used).valuesWith(result, order.operation());
     }
 
@@ -191,7 +214,7 @@ final class ProcessGroup implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
-        throw new IOException(subject.label() + " has committed nothing for " + LEADER_SECONDS + " seconds");
+        throw new IOException(label + " has committed nothing for " + LEADER_SECONDS + " seconds");
     }
 
     /** Has a follower stand still, without a word to anybody; the group goes on without it. */
@@ -242,7 +265,7 @@ final class ProcessGroup implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(ASK_MILLIS);
         }
-        throw new IOException(subject.label() + " has had no leader for " + LEADER_SECONDS + " seconds");
+        throw new IOException(label + " has had no leader for " + LEADER_SECONDS + " seconds");
     }
 
     /** Ends all processes; what they have written stays. */

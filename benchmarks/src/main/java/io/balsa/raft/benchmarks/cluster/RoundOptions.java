@@ -27,6 +27,17 @@ final class RoundOptions {
             description = "Maximum attempts at a round that other processes disturb.")
     private int maxTries = 4;
 
+    /** Shorter defaults, for a command that measures many settings. */
+    static RoundOptions brief() {
+        RoundOptions options = new RoundOptions();
+        options.rounds = 3;
+        options.seconds = 2;
+        options.warmupSeconds = 1;
+        options.prewarmSeconds = 25;
+        options.maxTries = 2;
+        return options;
+    }
+
     int rounds() {
         return rounds;
     }

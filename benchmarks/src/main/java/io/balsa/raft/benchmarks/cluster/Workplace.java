@@ -31,7 +31,12 @@ final class Workplace implements AutoCloseable {
      * @param nodeOptions what all of them are told besides
      */
     synchronized ProcessGroup open(Subject subject, Set<NodeOption> nodeOptions) throws IOException {
-        ProcessGroup group = new ProcessGroup(subject, dir, options, nodeOptions);
+        return open(subject.label(), subject, nodeOptions);
+    }
+
+    /** Starts them under another label, so that a subject can run twice. */
+    synchronized ProcessGroup open(String label, Subject subject, Set<NodeOption> nodeOptions) throws IOException {
+        ProcessGroup group = new ProcessGroup(label, subject, dir, options, nodeOptions);
         groups.add(group);
         group.start();
         return group;

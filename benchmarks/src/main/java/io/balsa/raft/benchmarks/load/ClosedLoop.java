@@ -1,5 +1,7 @@
 package io.balsa.raft.benchmarks.load;
 
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,16 +19,20 @@ public final class ClosedLoop implements Load {
 
     private static final long DRAIN_SECONDS = 10;
 
-    private final Supplier<CompletableFuture<?>> operation;
+    private final List<Supplier<CompletableFuture<?>>> operations;
     private final Latencies latencies = new Latencies();
-    private final int concurrency;
     private final CountDownLatch users;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean stopped;
 
     private final class User implements BiConsumer<Object, @Nullable Throwable> {
 
+        private final Supplier<CompletableFuture<?>> operation;
         private long askedNanos = System.nanoTime();
+
+        User(Supplier<CompletableFuture<?>> operation) {
+            this.operation = operation;
+        }
 
         @SuppressWarnings("FutureReturnValueIgnored") // its failure, if any, comes to accept() as well
         void ask() {
@@ -53,16 +59,18 @@ public final class ClosedLoop implements Load {
 
     /** A loop that does not run yet. */
     public ClosedLoop(int concurrency, Supplier<CompletableFuture<?>> operation) {
-        this.operation = operation;
-        this.concurrency = concurrency;
-        this.users = new CountDownLatch(concurrency);
+        this(Collections.nCopies(concurrency, operation));
+    }
+
+    /** A loop with one client for each operation. */
+    public ClosedLoop(List<Supplier<CompletableFuture<?>>> operations) {
+        this.operations = operations;
+        this.users = new CountDownLatch(operations.size());
     }
 
     @Override
     public void start() {
-        for (int i = 0; i < concurrency; i++) {
-            new User().ask();
-        }
+        operations.forEach(operation -> new User(operation).ask());
     }
 
     /** Whether a request has failed, so that nothing more comes of this loop. */

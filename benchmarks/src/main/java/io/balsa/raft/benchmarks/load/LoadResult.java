@@ -7,6 +7,17 @@ import java.util.stream.DoubleStream;
 /** The result of a load run; latencies are in microseconds. */
 public record LoadResult(double operations, double seconds, double p50, double p99, double p999, double max) {
 
+    /** Combines loads that ran at the same time: the rates add up, and each latency is the worse one. */
+    public LoadResult plus(LoadResult other) {
+        return new LoadResult(
+                operations + other.operations * seconds / other.seconds,
+                seconds,
+                Math.max(p50, other.p50),
+                Math.max(p99, other.p99),
+                Math.max(p999, other.p999),
+                Math.max(max, other.max));
+    }
+
     public String toLine() {
         return Line.of(operations, seconds, p50, p99, p999, max);
     }

@@ -63,14 +63,11 @@ public final class Conversation {
             case "memory" -> Memory.look().toLine();
             case "end" -> load().end().toLine();
             case "first-commit" -> firstCommit == null ? "" : firstCommit.answer();
-            default -> {
-                carryOut(words);
-                yield "";
-            }
+            default -> carryOut(words);
         };
     }
 
-    private void carryOut(String[] words) throws InterruptedException {
+    private String carryOut(String[] words) throws IOException, InterruptedException {
         switch (words[0]) {
             case "commits", "commits-at", "reads" -> {
                 load = loadOf(words);
@@ -86,8 +83,11 @@ public final class Conversation {
                     firstCommit.stop();
                 }
             }
-            default -> throw new IllegalStateException("unknown request '" + words[0] + "'");
+            default -> {
+                return server.reply(words);
+            }
         }
+        return "";
     }
 
     /** {@code commits CONCURRENCY BYTES}, {@code commits-at RATE BYTES} or {@code reads CONCURRENCY POLICY}. */
@@ -99,7 +99,7 @@ public final class Conversation {
         }
         byte[] command = command(Integer.parseInt(words[2]));
         return words[0].equals("commits")
-                ? new ClosedLoop(number, () -> server.propose(command.clone()))
+                ? server.commits(number, command)
                 : new OpenLoop(number, () -> server.propose(command.clone()));
     }
 
@@ -132,7 +132,7 @@ public final class Conversation {
         }
     }
 
-    private static byte[] command(int bytes) {
+    static byte[] command(int bytes) {
         byte[] command = new byte[bytes];
         for (int i = 0; i < bytes; i++) {
             command[i] = (byte) (i * 31);

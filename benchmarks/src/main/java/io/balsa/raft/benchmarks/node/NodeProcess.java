@@ -102,6 +102,7 @@ public final class NodeProcess {
                         defaults -> defaults.events(EventLoggers.json(
                                 EventLevel.INFO, dir.resolveSibling("events-" + id + ".log"), FileRotation.USUAL)));
             case BALSA_SILENT -> new RaftServer(setup, defaults -> defaults.metrics(false));
+            case HOST -> new HostServer(setup);
             case NULL, SYNC_ONLY -> id == 1 ? new NullLeader(setup) : new NullFollower(setup);
         };
     }

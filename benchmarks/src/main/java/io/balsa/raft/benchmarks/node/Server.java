@@ -1,6 +1,9 @@
 package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.benchmarks.load.ClosedLoop;
+import io.balsa.raft.benchmarks.load.Load;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /** The server inside a process under test. */
@@ -20,6 +23,16 @@ interface Server extends AutoCloseable {
     /** Starts serving remote clients, and returns the address. */
     default String openEndpoint() {
         throw new IllegalStateException("this subject has no endpoint");
+    }
+
+    /** This process's share of a closed loop with {@code concurrency} commands outstanding. */
+    default Load commits(int concurrency, byte[] command) {
+        return new ClosedLoop(concurrency, () -> propose(command.clone()));
+    }
+
+    /** Replies to a control request that only this subject knows. */
+    default String reply(String[] words) throws IOException, InterruptedException {
+        throw new IllegalStateException("unknown request '" + words[0] + "'");
     }
 
     @Override

@@ -14,6 +14,8 @@ public enum Subject {
     BALSA_DELAYED(3),
     /** With its defaults, but that one message is on its way to each follower at a time. */
     BALSA_ONE_BY_ONE(3),
+    /** A multi-group host with its defaults and one group. */
+    HOST(3),
     /** Null replication, the speed of light: replication and sync without Raft. */
     NULL(3),
     /** One process that writes and syncs: tells whether null replication itself is any good. */

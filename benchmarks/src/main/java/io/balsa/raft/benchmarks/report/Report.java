@@ -45,6 +45,19 @@ public record Report(
         }
     }
 
+    /** Publishes several reports; the file has an object for each name. */
+    public static void publish(Map<String, Report> reports, Optional<Path> json, Map<String, Object> facts)
+            throws IOException {
+        Map<String, Object> all = new LinkedHashMap<>(facts);
+        reports.forEach((name, report) -> {
+            System.out.printf("%n== %s ==%n%s", name, report.table());
+            all.put(name, MAPPER.readTree(report.json(Map.of())));
+        });
+        if (json.isPresent()) {
+            Files.write(json.get(), MAPPER.writeValueAsBytes(all));
+        }
+    }
+
     /** For people. */
     String table() {
         StringBuilder out = new StringBuilder();

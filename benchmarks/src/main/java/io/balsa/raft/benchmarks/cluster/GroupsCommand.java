@@ -1,0 +1,202 @@
+package io.balsa.raft.benchmarks.cluster;
+
+import io.balsa.raft.benchmarks.node.Subject;
+import io.balsa.raft.benchmarks.report.Report;
+import io.balsa.raft.benchmarks.report.Rounds;
+import io.balsa.raft.benchmarks.report.Setting;
+import io.balsa.raft.benchmarks.support.Labels;
+import io.balsa.raft.benchmarks.support.Numbers;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code groups}: what many groups cost on three hosts. After a failure it still reports what it has measured. */
+@Command(name = "groups", description = "Idle cost, startup, failover and throughput of hosts with many groups.")
+public final class GroupsCommand implements Callable<Integer> {
+
+    private static final String GROUPS = "groups";
+    private static final List<String> COMPARED =
+            List.of("commits/s", ClusterUsage.P50, ClusterUsage.P99, "CPU s/million commits");
+
+    private enum Part {
+        IDLE,
+        STARTUP,
+        FAILOVER,
+        THROUGHPUT;
+
+        @Override
+        public String toString() {
+            return Labels.of(this);
+        }
+    }
+
+    @Option(names = "--parts", split = ",", description = "What to measure.")
+    private List<Part> parts = List.of(Part.values());
+
+    @Option(names = "--groups", split = ",", converter = Numbers.Positive.class, description = "Numbers of groups.")
+    private List<Integer> groups = List.of(1, 10, 100, 1000, 10_000);
+
+    @Option(
+            names = "--entries",
+            converter = Numbers.Natural.class,
+            description = "Commands that each group commits before it is idle.")
+    private int entries = 10;
+
+    @Option(
+            names = "--idle-seconds",
+            converter = Numbers.Positive.class,
+            description = "Seconds over which idle CPU time is measured.")
+    private int idleSeconds = 5;
+
+    @Option(
+            names = "--led",
+            converter = Numbers.Positive.class,
+            description = "Groups that each host leads in the failover part.")
+    private int led = 1000;
+
+    @Option(
+            names = "--concurrency",
+            converter = Numbers.Positive.class,
+            description = "Commands outstanding in total; raised to one per group.")
+    private int concurrency = 1000;
+
+    @Option(names = "--payload", converter = Numbers.Positive.class, description = "Command size in bytes.")
+    private int payloadBytes = 256;
+
+    @Mixin
+    private RoundOptions times = RoundOptions.brief();
+
+    @Mixin
+    private ProcessOptions processes = new ProcessOptions();
+
+    private final Map<String, Object> facts = new LinkedHashMap<>();
+    private final Map<String, Report> reports = new LinkedHashMap<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try {
+            if (parts.contains(Part.IDLE) || parts.contains(Part.STARTUP)) {
+                measureIdleAndStartup();
+            }
+            if (parts.contains(Part.FAILOVER)) {
+                measureFailover();
+            }
+            if (parts.contains(Part.THROUGHPUT)) {
+                measureThroughput();
+            }
+        } finally {
+            reports.values().removeIf(report -> report.measurements().isEmpty());
+            Report.publish(reports, processes.json(), facts);
+        }
+        return 0;
+    }
+
+    private void measureIdleAndStartup() throws IOException, InterruptedException {
+        Rounds idle = reported(Part.IDLE, HostCluster.CPU, HostCluster.HEAP);
+        Rounds startup = reported(Part.STARTUP, HostCluster.ELECTED, HostCluster.HEAP);
+        for (int count : groups) {
+            try (Workplace workplace = new Workplace(processes)) {
+                HostCluster cluster = open(workplace);
+                Setting setting = prepareIdle(cluster, count);
+                if (parts.contains(Part.IDLE)) {
+                    idle.add(1, GROUPS, setting, () -> cluster.idle(idleSeconds));
+                }
+                if (parts.contains(Part.STARTUP)) {
+                    startup.add(1, GROUPS, setting, cluster::restart);
+                }
+            }
+        }
+    }
+
+    private void measureFailover() throws IOException, InterruptedException {
+        Rounds rounds = reported(Part.FAILOVER, HostCluster.ELECTED);
+        try (Workplace workplace = new Workplace(processes)) {
+            HostCluster cluster = open(workplace);
+            Setting setting = prepareIdle(cluster, Math.multiplyExact(led, Subject.HOST.processes()));
+            for (HostCluster.Signal signal : HostCluster.Signal.values()) {
+                for (int round = 1; round <= times.rounds(); round++) {
+                    int trial = round;
+                    rounds.add(round, GROUPS, setting.and("signal", signal), () -> cluster.failOver(trial, signal));
+                }
+            }
+        }
+    }
+
+    /** One cluster grows through all sizes, so that it needs the JIT warm-up only once. */
+    private void measureThroughput() throws IOException, InterruptedException {
+        Rounds rounds = new Rounds(COMPARED, times.maxTries());
+        String host = Subject.HOST.label();
+        String node = Subject.BALSA.label();
+        reports.put(
+                "throughput against a one-group host",
+                new Report(List.of(GROUPS, host), Optional.of(host), COMPARED, rounds.measurements()));
+        reports.put(
+                "throughput against a standalone node",
+                new Report(List.of(GROUPS, host, node), Optional.of(node), COMPARED, rounds.measurements()));
+        try (Workplace workplace = new Workplace(processes)) {
+            HostCluster cluster = open(workplace);
+            List<ProcessGroup> baselines =
+                    List.of(workplace.open(Subject.HOST, Set.of()), workplace.open(Subject.BALSA, Set.of()));
+            SortedSet<Integer> counts = new TreeSet<>(groups);
+            if (counts.size() > 1) {
+                counts.remove(1); // every table has a one-group host
+            }
+            for (int count : counts) {
+                cluster.grow(count);
+                boolean cold = count == counts.first() && times.prewarmSeconds() > 0;
+                for (int round = cold ? 0 : 1; round <= times.rounds(); round++) {
+                    compare(rounds, round, count, cluster, baselines);
+                }
+            }
+        }
+    }
+
+    private void compare(Rounds rounds, int round, int count, HostCluster cluster, List<ProcessGroup> baselines)
+            throws IOException, InterruptedException {
+        int outstanding = Math.max(concurrency, count);
+        Setting setting = Setting.of(GROUPS, count).and("concurrency", outstanding);
+        LoadOrder order =
+                new LoadOrder(setting, Operation.COMMIT, "commits " + outstanding + " " + payloadBytes, Set.of());
+        int warmup = round == 0 ? 0 : times.warmupSeconds();
+        int seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
+        rounds.add(round, GROUPS, setting, () -> withoutRoles(cluster.measure(order, warmup, seconds)));
+        for (ProcessGroup baseline : baselines) {
+            rounds.add(round, baseline.label(), setting, () -> withoutRoles(baseline.measure(order, warmup, seconds)));
+        }
+    }
+
+    /** A host is both leader and follower. */
+    private static Map<String, Double> withoutRoles(Map<String, Double> values) {
+        values.keySet().removeIf(name -> name.contains("leader") || name.contains("follower"));
+        return values;
+    }
+
+    private Rounds reported(Part part, String... shown) {
+        Rounds rounds = new Rounds(List.of(shown), 1);
+        reports.put(part.toString(), new Report(List.of(GROUPS), Optional.empty(), List.of(), rounds.measurements()));
+        return rounds;
+    }
+
+    private HostCluster open(Workplace workplace) throws IOException {
+        ProcessGroup hosts = workplace.open(GROUPS, Subject.HOST, Set.of());
+        if (facts.isEmpty()) {
+            facts.putAll(processes.state(hosts, "commands of " + payloadBytes + " bytes; " + times));
+        }
+        return new HostCluster(hosts);
+    }
+
+    private Setting prepareIdle(HostCluster cluster, int count) throws IOException, InterruptedException {
+        cluster.grow(count);
+        cluster.fill(entries, payloadBytes);
+        return Setting.of(GROUPS, count).and("commands per group", entries);
+    }
+}

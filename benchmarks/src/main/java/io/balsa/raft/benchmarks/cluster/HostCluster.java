@@ -1,0 +1,215 @@
+package io.balsa.raft.benchmarks.cluster;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.benchmarks.load.LoadResult;
+import io.balsa.raft.benchmarks.node.Counters;
+import io.balsa.raft.benchmarks.node.Memory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Three host processes that replicate the same groups, and the measurements on them. Not thread-safe. */
+final class HostCluster {
+
+    static final String CPU = "% of a core";
+    static final String HEAP = "heap KiB/replica";
+    static final String ELECTED = "all have leaders ms";
+
+    private static final long PATIENCE_SECONDS = 60;
+    private static final long POLL_MILLIS = 50;
+    private static final long SETTLE_SECONDS = 2;
+    private static final int MAX_TRIES = 5;
+
+    /** The ways in which a host fails. */
+    enum Signal {
+        KILL,
+        STOP
+    }
+
+    private record Status(int leaders, int leaderless, int quiescent, int stopped) {
+
+        static Status ofLine(String line) {
+            double[] numbers = LoadResult.Line.numbers(line, 4);
+            return new Status((int) numbers[0], (int) numbers[1], (int) numbers[2], (int) numbers[3]);
+        }
+    }
+
+    private final ProcessGroup hosts;
+    private int groups = 1;
+
+    HostCluster(ProcessGroup hosts) {
+        this.hosts = hosts;
+    }
+
+    /** Creates groups up to this count, and balances their leaders. */
+    void grow(int count) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        askAll("grow " + count);
+        groups = count;
+        double created = millisSince(start);
+        balance();
+        System.out.printf(
+                "%d groups: created after %.0f ms, balanced after %.0f ms%n", count, created, millisSince(start));
+    }
+
+    private void balance() throws IOException, InterruptedException {
+        for (int tries = 0; ; tries++) {
+            List<Status> all = awaitLeaders(hosts.processes());
+            int share = (groups + all.size() - 1) / all.size();
+            if (all.stream().allMatch(status -> status.leaders() <= share)) {
+                return;
+            }
+            if (tries == MAX_TRIES) {
+                throw new IllegalStateException("the leaders stay unbalanced: " + all);
+            }
+            TimeUnit.SECONDS.sleep(tries);
+            askAll("balance");
+        }
+    }
+
+    /** Commits at least this many commands in each group, one at a time. */
+    void fill(int entries, int payloadBytes) throws IOException, InterruptedException {
+        int failures = 0;
+        for (int pass = 0; pass < entries + failures; pass++) {
+            awaitLeaders(hosts.processes());
+            try {
+                if (askAll("commit-once " + payloadBytes).stream()
+                                .mapToInt(Integer::parseInt)
+                                .sum()
+                        != groups) {
+                    throw new IllegalStateException("leaders changed");
+                }
+            } catch (IllegalStateException e) {
+                if (++failures == MAX_TRIES) {
+                    throw e;
+                }
+                System.err.println("repeating a command in every group: " + e.getMessage());
+            }
+        }
+        awaitQuiescence();
+    }
+
+    /** Loads every group at its leader. */
+    Map<String, Double> measure(LoadOrder order, int warmupSeconds, int seconds)
+            throws IOException, InterruptedException {
+        balance();
+        Map<String, Double> values = hosts.measure(hosts.processes(), order, warmupSeconds, seconds);
+        awaitQuiescence(); // leftover work would slow the next subject
+        return values;
+    }
+
+    /** The worst host's usage without traffic. */
+    Map<String, Double> idle(int seconds) throws IOException, InterruptedException {
+        TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        askAll("counters"); // the first call loads classes
+        List<String> before = askAll("counters");
+        TimeUnit.SECONDS.sleep(seconds);
+        List<String> after = askAll("counters");
+        List<String> threads = askAll("threads");
+        Map<String, Double> values = new LinkedHashMap<>();
+        for (int i = 0; i < after.size(); i++) {
+            Counters used = Counters.ofLine(after.get(i)).minus(Counters.ofLine(before.get(i)));
+            double[] counts = LoadResult.Line.numbers(threads.get(i), 2);
+            values.merge(CPU, 100 * used.cpuSeconds() / seconds, Math::max);
+            values.merge("Java threads", counts[0], Math::max);
+            values.merge("threads, with the JVM's", counts[1], Math::max);
+        }
+        addMemory(values);
+        return values;
+    }
+
+    /** Kills all hosts and starts them again. */
+    Map<String, Double> restart() throws IOException, InterruptedException {
+        for (ChildProcess host : hosts.processes()) {
+            host.kill();
+        }
+        Map<String, Double> values = new LinkedHashMap<>();
+        long start = System.nanoTime();
+        hosts.start();
+        askAll("leads"); // a host replies once it has started
+        values.put("all open ms", millisSince(start));
+        awaitLeaders(hosts.processes());
+        values.put(ELECTED, millisSince(start));
+        awaitQuiescence();
+        values.put("all quiescent ms", millisSince(start));
+        addMemory(values);
+        return values;
+    }
+
+    private void addMemory(Map<String, Double> values) throws IOException {
+        for (ChildProcess host : hosts.processes()) {
+            Memory memory = host.memory();
+            values.merge(HEAP, memory.liveHeap() * 1024 / groups, Math::max);
+            values.merge("live heap MiB", memory.liveHeap(), Math::max);
+            values.merge("direct MiB", memory.direct(), Math::max);
+            values.merge("peak resident MiB", memory.peakResident(), Math::max);
+        }
+    }
+
+    /** Fails a host while all groups are quiescent, waits until the others lead them all, and restarts it. */
+    Map<String, Double> failOver(int trial, Signal signal) throws IOException, InterruptedException {
+        awaitQuiescence();
+        balance();
+        List<ChildProcess> survivors = new ArrayList<>(hosts.processes());
+        int index = trial % survivors.size();
+        Map<String, Double> values = new LinkedHashMap<>();
+        values.put("leaders lost", (double) awaitQuiescence().get(index).leaders());
+        ChildProcess victim = survivors.remove(index);
+        long start = System.nanoTime();
+        try {
+            victim.signal(signal.name());
+            awaitLeaders(survivors);
+            double millis = millisSince(start);
+            values.put(ELECTED, millis);
+            values.put(
+                    "election timeouts",
+                    millis / RaftConfig.defaults().electionTimeout().toMillis());
+        } finally {
+            hosts.replace(victim);
+        }
+        return values;
+    }
+
+    private List<Status> awaitLeaders(List<ChildProcess> among) throws IOException, InterruptedException {
+        return await(among, "have a leader", status -> status.leaderless() == 0);
+    }
+
+    private List<Status> awaitQuiescence() throws IOException, InterruptedException {
+        return await(hosts.processes(), "are quiescent", status -> status.quiescent() == groups);
+    }
+
+    /** Waits until these hosts lead all groups and each meets the condition. */
+    private List<Status> await(List<ChildProcess> among, String goal, Predicate<Status> condition)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            List<Status> all = ChildProcess.askAll(among, "status").stream()
+                    .map(Status::ofLine)
+                    .toList();
+            if (all.stream().anyMatch(status -> status.stopped() > 0)) {
+                throw new IllegalStateException("replicas have stopped: " + all);
+            }
+            if (all.stream().mapToInt(Status::leaders).sum() == groups
+                    && all.stream().allMatch(condition)) {
+                return all;
+            }
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+                throw new IllegalStateException(
+                        "not all %d groups %s after %d s: %s".formatted(groups, goal, PATIENCE_SECONDS, all));
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private List<String> askAll(String request) throws IOException {
+        return ChildProcess.askAll(hosts.processes(), request);
+    }
+
+    private static double millisSince(long startNanos) {
+        return (System.nanoTime() - startNanos) / 1e6;
+    }
+}
