@@ -5,8 +5,6 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.remote.admin.json.StrictJson;
-import io.balsa.raft.storage.file.NioDisk;
-import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.storage.file.OfflineStore.ForcedMembership;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -15,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -43,6 +42,9 @@ public final class ForceMembershipCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
+    @Mixin
+    private final StoredGroupOption group = new StoredGroupOption();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -56,8 +58,7 @@ public final class ForceMembershipCommand implements Callable<Integer> {
                     "this may lose acknowledged writes; if the quorum is permanently lost, stop all servers,"
                             + " copy this directory, and add --yes");
         }
-        ForcedMembership forced =
-                OfflineStore.on(new NioDisk(data)).forceMembership(Membership.ofVoters(List.of(survivor)));
+        ForcedMembership forced = group.store(data).forceMembership(Membership.ofVoters(List.of(survivor)));
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             Map<String, Object> answer = new LinkedHashMap<>();

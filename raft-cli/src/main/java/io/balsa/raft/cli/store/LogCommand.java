@@ -10,6 +10,7 @@ import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,13 @@ import picocli.CommandLine.Spec;
             "1:corruption found, or failed",
             "2:usage error, or no readable store"
         },
-        subcommands = {LogCommand.Info.class, LogCommand.Dump.class, LogCommand.Verify.class, LogSnapshotCommand.class})
+        subcommands = {
+            LogCommand.Info.class,
+            LogCommand.Dump.class,
+            LogCommand.Verify.class,
+            LogCommand.Groups.class,
+            LogSnapshotCommand.class
+        })
 public final class LogCommand implements Runnable {
 
     @Spec
@@ -52,6 +59,9 @@ public final class LogCommand implements Runnable {
         private boolean json;
 
         @Mixin
+        private final StoredGroupOption group = new StoredGroupOption();
+
+        @Mixin
         private final ProgressOption progress = new ProgressOption();
 
         @Spec
@@ -63,7 +73,7 @@ public final class LogCommand implements Runnable {
 
         @Override
         public Integer call() throws CommandFailure {
-            try (StoreInspection store = StoreInspection.of(data)) {
+            try (StoreInspection store = group.inspect(data)) {
                 return look(store);
             } catch (CorruptionException e) {
                 throw e; // there is a store, and it is damaged
@@ -110,6 +120,39 @@ public final class LogCommand implements Runnable {
         int complain(StoreReport report) {
             report.damage().forEach(damage -> warn(String.valueOf(damage.getMessage())));
             return report.isSound() ? ExitCode.OK : ExitCode.FAILED;
+        }
+    }
+
+    /** {@code balsa log groups}. */
+    @Command(name = "groups", description = "Lists the group ids in a host's data directory.")
+    static final class Groups implements Callable<Integer> {
+
+        @Option(names = "--data", required = true, paramLabel = "DIR", description = "The host's data directory.")
+        private Path data = Path.of("");
+
+        @Option(names = "--json", description = "Print JSON.")
+        private boolean json;
+
+        @Spec
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        private CommandSpec spec;
+
+        @Override
+        public Integer call() throws CommandFailure {
+            PrintWriter out = spec.commandLine().getOut();
+            try {
+                List<Integer> groups = List.copyOf(StoreInspection.groups(data));
+                if (json) {
+                    out.println(StrictJson.line(Map.of("groups", groups)));
+                } else {
+                    groups.forEach(out::println);
+                }
+                return ExitCode.OK;
+            } catch (StorageException e) {
+                throw new CommandFailure(
+                        e instanceof CorruptionException ? ExitCode.FAILED : ExitCode.USAGE,
+                        String.valueOf(e.getMessage()));
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -173,7 +174,8 @@ final class LogSnapshotCommand implements Runnable {
                 names = "--data",
                 required = true,
                 paramLabel = "DIR",
-                description = "Directory of the new store; must be empty or absent.")
+                description =
+                        "Directory of the new store; must be empty or absent. With --group it may be a stopped host's.")
         Path data = Path.of("");
 
         @Option(names = "--id", required = true, paramLabel = "N", description = "Node id of the new server.")
@@ -182,7 +184,8 @@ final class LogSnapshotCommand implements Runnable {
         @Option(
                 names = "--cluster-name",
                 paramLabel = "NAME",
-                description = "Require a snapshot of this cluster (default: any).")
+                description =
+                        "Require a snapshot of this cluster (default: any). With --group, required: the host's cluster.")
         private @Nullable String cluster;
 
         @Parameters(paramLabel = "FILE", description = "The exported snapshot.")
@@ -190,6 +193,9 @@ final class LogSnapshotCommand implements Runnable {
 
         @Option(names = "--json", description = "Print JSON.")
         private boolean json;
+
+        @Mixin
+        final StoredGroupOption group = new StoredGroupOption();
 
         @Mixin
         private final ProgressOption progress = new ProgressOption();
@@ -204,6 +210,17 @@ final class LogSnapshotCommand implements Runnable {
             }
             if (Files.exists(data) && !Files.isDirectory(data)) {
                 throw new CommandFailure(ExitCode.USAGE, data + " is not a directory");
+            }
+            if (group.id().isPresent()) {
+                if (cluster == null) {
+                    throw new CommandFailure(
+                            ExitCode.USAGE, "--group needs --cluster-name, the name of the host's cluster");
+                }
+                String hostCluster = cluster;
+                ExportedSnapshot source = Seed.plant(
+                        exported -> hostCluster, NodeId.of(id), file, group.store(data), progress.start(spec));
+                return new ExportedSnapshot(
+                        NodeIdentity.groupName(hostCluster, group.id().get()), source.info());
             }
             return Seed.plant(
                     Optional.ofNullable(cluster), NodeId.of(id), file, new NioDisk(data), progress.start(spec));

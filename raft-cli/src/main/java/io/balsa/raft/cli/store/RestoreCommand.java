@@ -7,8 +7,6 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.storage.StorageException;
-import io.balsa.raft.storage.file.NioDisk;
-import io.balsa.raft.storage.file.OfflineStore;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,10 +27,14 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
                 List.of(Member.of(id, ServerUrls.parsePeer(address).toString())));
         ExportedSnapshot backup = seed();
         try {
-            OfflineStore.on(new NioDisk(data)).forceMembership(alone);
+            group.store(data).forceMembership(alone);
         } catch (StorageException e) {
             throw new CommandFailure(
-                    ExitCode.FAILED, e.getMessage() + "; the restore is incomplete: empty " + data + " and repeat it");
+                    ExitCode.FAILED,
+                    e.getMessage() + "; the restore is incomplete: "
+                            + (group.id().isPresent()
+                                    ? "finish it with force-membership --group"
+                                    : "empty " + data + " and repeat it"));
         }
         print(backup);
         return ExitCode.OK;

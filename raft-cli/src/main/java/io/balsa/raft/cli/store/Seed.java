@@ -34,17 +34,32 @@ public final class Seed {
     public static ExportedSnapshot plant(
             Optional<String> cluster, NodeId node, Path file, Disk disk, StoreInspection.Progress progress)
             throws CommandFailure {
-        try (InputStream in =
-                new BufferedInputStream(new Reporting(Files.size(file), Files.newInputStream(file), progress))) {
-            ExportedSnapshot exported = ExportedSnapshot.read(in);
+        Naming same = exported -> {
             if (cluster.isPresent() && !exported.cluster().equals(cluster.get())) {
                 throw new CommandFailure(
                         ExitCode.FAILED,
                         "the snapshot in " + file + " comes from cluster '" + exported.cluster() + "', not from '"
                                 + cluster.get() + "'");
             }
+            return exported.cluster();
+        };
+        return plant(same, node, file, OfflineStore.on(disk), progress);
+    }
+
+    /** Chooses the cluster of the new store, or refuses the snapshot. */
+    interface Naming {
+        String clusterOf(ExportedSnapshot exported) throws CommandFailure;
+    }
+
+    static ExportedSnapshot plant(
+            Naming naming, NodeId node, Path file, OfflineStore store, StoreInspection.Progress progress)
+            throws CommandFailure {
+        try (InputStream in =
+                new BufferedInputStream(new Reporting(Files.size(file), Files.newInputStream(file), progress))) {
+            ExportedSnapshot exported = ExportedSnapshot.read(in);
+
             long storeId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-            OfflineStore.on(disk).seed(new NodeIdentity(exported.cluster(), node, storeId), exported.info(), in);
+            store.seed(new NodeIdentity(naming.clusterOf(exported), node, storeId), exported.info(), in);
             return exported;
         } catch (IOException e) {
             String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();

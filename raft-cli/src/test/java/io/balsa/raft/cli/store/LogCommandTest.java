@@ -78,6 +78,44 @@ class LogCommandTest {
     }
 
     @Test
+    @DisplayName("a single group's export becomes a group of a host, which every offline command reads")
+    void groups() {
+        assertThat(log("snapshot export --data DIR/store DIR/backup")).isZero();
+        String importing = "snapshot import --data DIR/host --id 1 DIR/backup --group 7";
+        assertThat(log(importing)).isEqualTo(2);
+        assertThat(log(importing + " --cluster-name shop")).isZero();
+        assertThat(log(importing + " --cluster-name shop")).isEqualTo(1);
+        assertThat(BalsaMain.commandLine()
+                        .setOut(new PrintWriter(out))
+                        .execute(
+                                "restore",
+                                "--data=" + directory.resolve("host"),
+                                "--id=1",
+                                "--group=9",
+                                "--cluster-name=shop",
+                                "--address=http://127.0.0.1:2",
+                                directory.resolve("backup").toString()))
+                .isZero();
+
+        assertThat(log("groups --data DIR/host --json")).isZero();
+        assertThat(log("info --data DIR/host --group 7")).isZero();
+        assertThat(log("verify --data DIR/host --group 9")).isZero();
+        assertThat(log("dump --data DIR/host --group 9")).isZero();
+        assertThat(log("snapshot export --data DIR/host --group 9 DIR/again")).isZero();
+        assertThat(log("info --data DIR/host")).isEqualTo(2);
+        assertThat(log("info --data DIR/host --group 8")).isEqualTo(2);
+        assertThat(log("info --data DIR/store --group 7")).isEqualTo(2);
+
+        assertThat(out.toString()).contains("[7,9]", "cluster:    shop.7", "3  term 3  membership", "sound");
+        assertThat(directory.resolve("again"))
+                .content(StandardCharsets.ISO_8859_1)
+                .endsWith("the state");
+        assertThat(err.toString())
+                .contains(
+                        "needs --cluster-name", "unused group id", "command --group", "has no group 8", "single group");
+    }
+
+    @Test
     @DisplayName("info tells whose store it is and what is in it, for people and for programs")
     void info() {
         assertThat(log("info --data DIR/store")).isZero();

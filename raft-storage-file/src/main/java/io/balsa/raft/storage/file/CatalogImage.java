@@ -1,6 +1,7 @@
 package io.balsa.raft.storage.file;
 
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -126,6 +127,15 @@ record CatalogImage(
             }
         }
         return image;
+    }
+
+    CatalogEntry requireGroup(Disk disk, int group) {
+        CatalogEntry entry = entries.get(group);
+        if (entry == null || !entry.isLive()) {
+            throw new StorageException(
+                    "the store in " + disk + " has no group " + group + (entry == null ? "" : ": it was deleted"));
+        }
+        return entry;
     }
 
     static CorruptionException lost(Disk disk) {

@@ -29,7 +29,7 @@ public interface Disk {
      * this directory, with {@code name} and a dot before their names.
      */
     default Disk directory(String name) {
-        return new PrefixedDisk(this, name + ".");
+        return new PrefixedDisk(this, name + ".", failure -> {});
     }
 
     /**

@@ -72,7 +72,7 @@ final class Examination {
         return identity.identity();
     }
 
-    private void count(StoreInspection.Progress progress, long total) {
+    void count(StoreInspection.Progress progress, long total) {
         long[] read = new long[1];
         disk.countWith(bytes -> {
             read[0] += bytes;
@@ -80,7 +80,7 @@ final class Examination {
         });
     }
 
-    private long snapshotBytes(List<String> files) throws IOException {
+    long snapshotBytes(List<String> files) throws IOException {
         List<String> snapshots = files.stream().filter(FileNames::isSnapshot).toList();
         long bytes = sizeOf(snapshots);
         for (String name : snapshots) {
@@ -92,7 +92,7 @@ final class Examination {
         return bytes;
     }
 
-    private long sizeOf(List<String> files) throws IOException {
+    long sizeOf(List<String> files) throws IOException {
         long bytes = 0;
         for (String name : files) {
             try (DiskFile file = disk.open(name)) {
@@ -144,7 +144,11 @@ final class Examination {
         }
     }
 
-    private List<StoreReport.Snapshot> readSnapshots(List<String> files, boolean whole) throws IOException {
+    List<CorruptionException> corruptSnapshots() {
+        return damagedSnapshots;
+    }
+
+    List<StoreReport.Snapshot> readSnapshots(List<String> files, boolean whole) throws IOException {
         List<StoreReport.Snapshot> snapshots = new ArrayList<>();
         List<String> names = files.stream()
                 .filter(FileNames::isSnapshot)

@@ -36,7 +36,7 @@ final class FileWatch {
             try {
                 requireKey(file.getKey(), file.getValue());
             } catch (IOException e) {
-                if (keys.containsKey(file.getKey())) { // otherwise the store itself has just removed it
+                if (file.getValue().equals(keys.get(file.getKey()))) { // otherwise the store removed or replaced it
                     throw e;
                 }
             }

@@ -9,15 +9,22 @@ import java.util.concurrent.ConcurrentHashMap;
 final class GroupDirectories {
 
     private final Disk disk;
+    private final FailureLatch latch;
     private final Set<String> existing = ConcurrentHashMap.newKeySet();
 
-    GroupDirectories(Disk disk, List<String> files) {
+    GroupDirectories(Disk disk, List<String> files, FailureLatch latch) {
+        this.latch = latch;
         this.disk = disk;
         existing.addAll(SharedNames.directories(files));
     }
 
     Disk of(int group) {
-        return disk.directory(SharedNames.directory(group));
+        Disk directory = disk.directory(SharedNames.directory(group));
+        if (directory instanceof NamingDisk named && named.disk() instanceof PrefixedDisk flat) {
+            // It syncs the shared directory, which no group can rely on after a failure.
+            return new PrefixedDisk(disk, flat.prefix(), latch::fail);
+        }
+        return directory;
     }
 
     boolean exists(int group) {

@@ -70,7 +70,8 @@ final class GroupOpening {
         if (index.corrupt().isPresent() && index.has(covered())) {
             index.compact(covered().index());
         }
-        Optional<CorruptionException> corruption = uncovered(directory, index.baseIndex(), snapshots)
+        Optional<CorruptionException> corruption = uncovered(
+                        directory, index.baseIndex(), snapshots.newest(), snapshots.corruption())
                 .or(() -> index.corrupt().map(run -> run.corruption(store.parts.disk(), id)));
         if (corruption.isPresent()) {
             if (!store.parts.settings().repairFromPeers() || isAlone()) {
@@ -84,11 +85,12 @@ final class GroupOpening {
         }
     }
 
-    static Optional<CorruptionException> uncovered(Disk directory, long baseIndex, SnapshotRecovery snapshots) {
-        if (snapshots.newest().map(SnapshotInfo::index).orElse(0L) >= baseIndex) {
+    static Optional<CorruptionException> uncovered(
+            Disk directory, long baseIndex, Optional<SnapshotInfo> newest, List<CorruptionException> corrupt) {
+        if (newest.map(SnapshotInfo::index).orElse(0L) >= baseIndex) {
             return Optional.empty();
         }
-        Optional<CorruptionException> first = snapshots.corruption().stream().findFirst();
+        Optional<CorruptionException> first = corrupt.stream().findFirst();
         return Optional.of(new CorruptionException(
                 directory.toString(),
                 first.map(CorruptionException::file).orElse("snapshot-*.snap"),

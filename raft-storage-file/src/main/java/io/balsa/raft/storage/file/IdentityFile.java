@@ -54,8 +54,9 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
             throw damaged(disk, "not an identity file, or checksum mismatch");
         }
         if (FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT && block.limit() == FileStamp.BYTES) {
-            throw new StorageException("the store in " + disk
-                    + " holds the groups of a RaftHost; open it with SharedFileStorage, or name one of its groups");
+            throw new StorageException(
+                    "the store in " + disk
+                            + " holds the groups of a RaftHost; open it with SharedFileStorage, or give an offline command --group");
         }
         if (!FileStamp.isSupported(block)) {
             throw new StorageException("the store in " + disk + " has format " + FileStamp.formatOf(block)

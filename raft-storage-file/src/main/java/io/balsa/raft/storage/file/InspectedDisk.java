@@ -47,6 +47,13 @@ final class InspectedDisk implements Disk {
     }
 
     @Override
+    public InspectedDisk directory(String name) {
+        InspectedDisk inner = new InspectedDisk(disk.directory(name), List.of());
+        inner.countWith(bytes -> counter.accept(bytes));
+        return inner;
+    }
+
+    @Override
     public Optional<Closeable> lock(String name) {
         throw refused();
     }

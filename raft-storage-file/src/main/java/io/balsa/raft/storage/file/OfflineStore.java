@@ -10,6 +10,7 @@ import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -29,14 +31,25 @@ import java.util.TreeMap;
 public final class OfflineStore {
 
     private final Disk disk;
+    private final OptionalInt group;
 
-    private OfflineStore(Disk disk) {
+    private OfflineStore(Disk disk, OptionalInt group) {
+        this.group = group;
         this.disk = disk;
     }
 
     /** The store on this disk, for example {@code new NioDisk(directory)}. Does no I/O. */
     public static OfflineStore on(Disk disk) {
-        return new OfflineStore(Objects.requireNonNull(disk, "disk"));
+        return new OfflineStore(Objects.requireNonNull(disk, "disk"), OptionalInt.empty());
+    }
+
+    /**
+     * One group of the {@link SharedFileStorage} on this disk. {@link #seed} then takes the host's cluster name, creates the shared
+     * store if needed, and refuses a group id that is or was in it. Does no I/O.
+     */
+    public static OfflineStore on(Disk disk, int group) {
+        return new OfflineStore(
+                Objects.requireNonNull(disk, "disk"), OptionalInt.of(SharedFileStorage.requireGroupId(group)));
     }
 
     /**
@@ -57,11 +70,37 @@ public final class OfflineStore {
         Objects.requireNonNull(snapshot, "snapshot");
         Objects.requireNonNull(contents, "contents");
         try {
-            new Seeding(new NamingDisk(disk), identity, snapshot).seed(contents);
+            if (group.isPresent()) {
+                seedGroup(group.getAsInt(), identity, snapshot, contents);
+            } else {
+                new Seeding(new NamingDisk(disk), identity, snapshot).seed(contents);
+            }
         } catch (IOException e) {
             throw new StorageException(
                     "cannot seed a store in " + disk + " from the " + snapshot + ": " + FileStorage.reasonOf(e), e);
         }
+    }
+
+    private void seedGroup(int id, NodeIdentity host, SnapshotInfo snapshot, InputStream contents) throws IOException {
+        NodeIdentity replica =
+                new NodeIdentity(NodeIdentity.groupName(host.cluster(), id), host.node(), host.storeId());
+        IdentityFile owner = new IdentityFile(replica, snapshot.membership());
+        try (SharedFileStorage storage = sharedStorage()) {
+            storage.open(host);
+            SharedStore store = storage.usable();
+            if (store.catalog.find(id).isPresent()) {
+                throw new StorageException(
+                        "the store in " + disk + " has or had a group " + id + "; choose an unused group id");
+            }
+            store.prepare(id, owner);
+            store.directories.create(id);
+            new Seeding(store.directories.of(id), replica, snapshot).publishSnapshot(contents);
+            store.create(id, owner, snapshot.last());
+        }
+    }
+
+    private SharedFileStorage sharedStorage() {
+        return SharedFileStorage.builder(disk).repairFromPeers(false).build();
     }
 
     /**
@@ -109,8 +148,20 @@ public final class OfflineStore {
             throw new IllegalArgumentException("the store in " + disk + " belongs to " + identity
                     + ", which must be a voter of the new membership; the membership must not be joint: " + survivors);
         }
-        try (FileStorage storage =
-                FileStorage.builder(disk).repairFromPeers(false).build()) {
+        if (group.isEmpty()) {
+            return force(FileStorage.builder(disk).repairFromPeers(false).build(), found, survivors);
+        }
+        try (SharedFileStorage host = sharedStorage()) {
+            host.open(SharedOpening.readIdentity(disk));
+            return force(host.group(group.getAsInt()), found, survivors);
+        } catch (IOException e) {
+            throw new StorageException("the store in " + disk + " cannot be read: " + FileStorage.reasonOf(e), e);
+        }
+    }
+
+    private ForcedMembership force(Storage storage, IdentityFile found, Membership survivors) {
+        NodeIdentity identity = found.identity();
+        try (storage) {
             StoredState state = storage.open(identity, found.founding());
             requireWhole(state);
             long term = Math.max(state.hardState().currentTerm(), state.last().term()) + 1;
@@ -136,7 +187,9 @@ public final class OfflineStore {
             throw new StorageException("the store in " + disk + " ends at " + state.last()
                     + " because corruption destroyed later entries, possibly up to " + state.promised()
                     + "; choose another survivor, or, if there is none,"
-                    + " delete the file '" + FileNames.MENDING + "' there to accept the loss permanently");
+                    + (group.isPresent()
+                            ? " export a snapshot and restore it as a new group"
+                            : " delete the file '" + FileNames.MENDING + "' there to accept the loss permanently"));
         }
     }
 
@@ -146,7 +199,11 @@ public final class OfflineStore {
             if (!named.list().contains(FileNames.IDENTITY)) {
                 throw new StorageException("there is no store in " + disk);
             }
-            return IdentityFile.read(named);
+            return group.isEmpty()
+                    ? IdentityFile.read(named)
+                    : CatalogImage.read(named, SharedOpening.readIdentity(named), named.list())
+                            .requireGroup(disk, group.getAsInt())
+                            .owner();
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be read: " + FileStorage.reasonOf(e), e);
         }

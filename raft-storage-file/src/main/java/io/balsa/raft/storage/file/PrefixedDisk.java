@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A subdirectory on a disk that has none: the files whose names begin with a prefix. */
-record PrefixedDisk(Disk disk, String prefix) implements Disk {
+record PrefixedDisk(Disk disk, String prefix, Consumer<IOException> onSyncFailure) implements Disk {
 
     @Override
     public void createDirectory() throws IOException {
@@ -59,7 +60,12 @@ record PrefixedDisk(Disk disk, String prefix) implements Disk {
 
     @Override
     public void syncDirectory() throws IOException {
-        disk.syncDirectory();
+        try {
+            disk.syncDirectory();
+        } catch (IOException e) {
+            onSyncFailure.accept(e);
+            throw e;
+        }
     }
 
     @Override

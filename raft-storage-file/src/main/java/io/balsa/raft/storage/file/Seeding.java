@@ -50,6 +50,13 @@ final class Seeding {
         }
     }
 
+    /** Writes only the snapshot, durably, into a group's empty directory. */
+    void publishSnapshot(InputStream contents) throws IOException {
+        prepareSnapshot(contents);
+        NewFile.publish(disk, FileNames.snapshot(snapshot.last()));
+        disk.syncDirectory();
+    }
+
     private void requireNoStore() throws IOException {
         List<String> stored =
                 disk.list().stream().filter(FileNames::isStored).sorted().toList();

@@ -40,7 +40,7 @@ final class SharedOpening {
         }
         catalog = new Catalog(parts, image);
         segments = new WalSegments(disk, parts.host().storeId());
-        directories = new GroupDirectories(disk, files);
+        directories = new GroupDirectories(disk, files, parts.latch());
     }
 
     static SharedStore open(Disk disk, Settings settings, NodeIdentity asking) throws IOException {

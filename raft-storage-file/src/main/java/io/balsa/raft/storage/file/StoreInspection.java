@@ -13,6 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +55,12 @@ public final class StoreInspection implements AutoCloseable {
     private final InspectedDisk disk;
     private final Optional<Closeable> lock;
     private final IdentityFile identity;
+    private final Optional<GroupExamination> group;
     private Examination.@Nullable Found found;
 
-    private StoreInspection(InspectedDisk disk, Optional<Closeable> lock, IdentityFile identity) {
+    private StoreInspection(
+            InspectedDisk disk, Optional<Closeable> lock, IdentityFile identity, Optional<GroupExamination> group) {
+        this.group = group;
         this.disk = disk;
         this.lock = lock;
         this.identity = identity;
@@ -69,8 +76,39 @@ public final class StoreInspection implements AutoCloseable {
         return on(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
     }
 
+    /**
+     * Opens one group of a {@link SharedFileStorage}, and throws as {@link #of(Path)} does. In its reports, the segments, bytes and
+     * torn runs are those of the shared log, and {@code closed} means that the catalog records the log's end. It needs about 150
+     * bytes of memory per run of any group.
+     */
+    public static StoreInspection of(Path directory, int group) {
+        return on(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")), OptionalInt.of(group));
+    }
+
+    /**
+     * The ids of the groups in the directory of a {@link SharedFileStorage}, without deleted ones.
+     *
+     * @throws StorageException if there is no such store, or its catalog cannot be read
+     */
+    public static SortedSet<Integer> groups(Path directory) {
+        Disk disk = new NamingDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
+        try {
+            SortedMap<Integer, CatalogEntry> entries = CatalogImage.read(
+                            disk, SharedOpening.readIdentity(disk), disk.list())
+                    .entries();
+            entries.values().removeIf(entry -> !entry.isLive());
+            return new TreeSet<>(entries.keySet());
+        } catch (IOException e) {
+            throw new StorageException("cannot read a store in " + disk + ": " + FileStorage.reasonOf(e), e);
+        }
+    }
+
     /** Only reads from the disk, and takes the lock if the lock file exists. */
     static StoreInspection on(Disk disk) {
+        return on(disk, OptionalInt.empty());
+    }
+
+    private static StoreInspection on(Disk disk, OptionalInt id) {
         Disk named = new NamingDisk(disk);
         Optional<Closeable> lock = Optional.empty();
         boolean opened = false;
@@ -84,7 +122,11 @@ public final class StoreInspection implements AutoCloseable {
             lock = files.contains(FileNames.LOCK) ? named.lock(FileNames.LOCK) : Optional.of(() -> {});
             List<String> nameless = Founding.nameless(files);
             InspectedDisk inspected = new InspectedDisk(named, nameless);
-            StoreInspection inspection = new StoreInspection(inspected, lock, IdentityFile.read(inspected));
+            Optional<GroupExamination> group = id.isPresent()
+                    ? Optional.of(new GroupExamination(inspected, id.getAsInt(), lock.isEmpty()))
+                    : Optional.empty();
+            IdentityFile owner = group.isPresent() ? group.get().owner() : IdentityFile.read(inspected);
+            StoreInspection inspection = new StoreInspection(inspected, lock, owner, group);
             opened = true;
             return inspection;
         } catch (IOException e) {
@@ -151,6 +193,9 @@ public final class StoreInspection implements AutoCloseable {
 
     private StoreReport examine(boolean wholeSnapshots, Progress progress) {
         Objects.requireNonNull(progress, "progress");
+        if (group.isPresent()) {
+            return reading(() -> group.get().examine(wholeSnapshots, progress));
+        }
         Examination.Found result =
                 reading(() -> new Examination(disk, identity, isInUse()).examine(wholeSnapshots, progress));
         found = result;
@@ -170,6 +215,13 @@ public final class StoreInspection implements AutoCloseable {
     public void entries(long from, long to, Consumer<LogEntry> visitor) {
         if (from < 1 || to < from) {
             throw new IllegalArgumentException("invalid entry range " + from + " to " + to + "; need 1 <= from <= to");
+        }
+        if (group.isPresent()) {
+            reading(() -> {
+                group.get().entries(from, to, visitor);
+                return to;
+            });
+            return;
         }
         Examination.Found examined = found;
         if (examined == null) {
@@ -212,11 +264,12 @@ public final class StoreInspection implements AutoCloseable {
      * @throws StorageException if the directory cannot be read
      */
     public List<LogPosition> snapshots() {
-        return reading(() -> disk.list().stream()
-                .filter(FileNames::isSnapshot)
-                .map(FileNames::lastOf)
-                .sorted(Snapshots.BY_AGE.reversed())
-                .toList());
+        return reading(() -> (group.isPresent() ? group.get().snapshotFiles() : disk.list())
+                .stream()
+                        .filter(FileNames::isSnapshot)
+                        .map(FileNames::lastOf)
+                        .sorted(Snapshots.BY_AGE.reversed())
+                        .toList());
     }
 
     /**
@@ -230,7 +283,8 @@ public final class StoreInspection implements AutoCloseable {
     public SnapshotSource openSnapshot(LogPosition last) {
         Objects.requireNonNull(last, "last");
         disk.countWith(bytes -> {});
-        return reading(() -> StoredSnapshot.open(disk, FileNames.snapshot(last), identity()));
+        return reading(() -> StoredSnapshot.open(
+                group.map(GroupExamination::directory).orElse(disk), FileNames.snapshot(last), identity()));
     }
 
     private interface Reading<T> {

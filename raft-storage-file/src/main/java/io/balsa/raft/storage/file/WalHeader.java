@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The header of a record in the shared log; docs/storage-format.md has the layout.
+ * The header of a record in the shared log; docs/storage-shared.md has the layout.
  *
  * @param synced the log was durable up to this offset before the record was written
  * @param catalogVersion likewise, the catalog

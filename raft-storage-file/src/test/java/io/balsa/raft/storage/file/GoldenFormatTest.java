@@ -138,7 +138,7 @@ class GoldenFormatTest {
         assertThat(open(FileStorage.on(written.copy())).snapshot()).hasValue(info);
     }
 
-    private static String golden(String file) {
+    static String golden(String file) {
         String name = "/golden/" + file + ".hex";
         try (InputStream in = Objects.requireNonNull(GoldenFormatTest.class.getResourceAsStream(name), name)) {
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
@@ -148,7 +148,7 @@ class GoldenFormatTest {
     }
 
     /** One line for 32 bytes: where they stand, and what they are; lines of which all is zero are left out. */
-    private static String hexOf(byte[] bytes) {
+    static String hexOf(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         for (int at = 0; at < bytes.length; at += LINE_BYTES) {
             byte[] line = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + LINE_BYTES));
@@ -159,7 +159,7 @@ class GoldenFormatTest {
         return text.append(String.format("%04x  end\n", bytes.length)).toString();
     }
 
-    private static byte[] bytesOf(String hex) {
+    static byte[] bytesOf(String hex) {
         byte[] bytes = new byte[0];
         for (String line : hex.lines().toList()) {
             int at = Integer.parseInt(line, 0, 4, 16);

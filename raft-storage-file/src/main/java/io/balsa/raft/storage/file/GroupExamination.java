@@ -1,0 +1,143 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one group of a shared store with the code that startup uses, and changes nothing. For one thread. */
+final class GroupExamination {
+
+    private final InspectedDisk disk;
+    private final int id;
+    private final boolean inUse;
+    private final NodeIdentity host;
+    private final IdentityFile owner;
+    private @Nullable ReplayedLog intact;
+
+    GroupExamination(InspectedDisk disk, int id, boolean inUse) throws IOException {
+        this.disk = disk;
+        this.id = id;
+        this.inUse = inUse;
+        host = SharedOpening.readIdentity(disk);
+        owner = readCatalog().requireGroup(disk, id).owner();
+    }
+
+    private CatalogImage readCatalog() throws IOException {
+        try {
+            return CatalogImage.read(disk, host, disk.list());
+        } catch (CorruptionException e) {
+            requireStopped();
+            throw e;
+        }
+    }
+
+    /** A running host's writes can look like corruption. */
+    private void requireStopped() throws IOException {
+        if (inUse) {
+            throw new IOException("it changed during the read");
+        }
+    }
+
+    IdentityFile owner() {
+        return owner;
+    }
+
+    InspectedDisk directory() {
+        return disk.directory(SharedNames.directory(id));
+    }
+
+    List<String> snapshotFiles() throws IOException {
+        return SharedNames.directories(disk.list()).contains(SharedNames.directory(id))
+                ? directory().list()
+                : List.of();
+    }
+
+    StoreReport examine(boolean wholeSnapshots, StoreInspection.Progress progress) throws IOException {
+        CatalogImage catalog = readCatalog();
+        CatalogEntry group = catalog.requireGroup(disk, id);
+        List<String> segments = SharedNames.segments(disk.list()).stream()
+                .map(SharedNames::segment)
+                .toList();
+        Examination shared = new Examination(disk, owner, inUse);
+        Examination own = new Examination(directory(), owner, inUse);
+        long logBytes = shared.sizeOf(segments);
+        shared.count(progress, logBytes + (wholeSnapshots ? own.snapshotBytes(snapshotFiles()) : 0));
+        WalReplay replay = WalReplay.of(disk, host.storeId(), catalog, segments);
+        List<StoreReport.Snapshot> snapshots = own.readSnapshots(snapshotFiles(), wholeSnapshots);
+        Optional<SnapshotInfo> newest =
+                snapshots.stream().flatMap(snapshot -> snapshot.info().stream()).findFirst();
+        ReplayedLog found = replay.logOf(group);
+        found = found.firstBroken().isPresent() ? found.compactedBy(newest) : found;
+        List<CorruptionException> refusals = new ArrayList<>();
+        if (replay.needsNewerCatalog()) {
+            refusals.add(CatalogImage.lost(disk));
+        }
+        replay.unattributed().ifPresent(refusals::add);
+        found.firstBroken().ifPresent(run -> refusals.add(run.corruption(disk, id)));
+        GroupOpening.uncovered(directory(), found.base().index(), newest, own.corruptSnapshots())
+                .ifPresent(refusals::add);
+        ReplayedLog log = found.intactPrefix();
+        intact = log;
+        boolean closed = !inUse && replay.end().equals(catalog.synced());
+        StoreReport.Log summary = new StoreReport.Log(
+                log.base(),
+                log.last(),
+                segments.size(),
+                logBytes,
+                log.runs().size(),
+                replay.tornHeaders().size(),
+                closed,
+                membershipIn(log));
+        return new StoreReport(
+                owner.identity(),
+                owner.founding(),
+                inUse,
+                Optional.of(group.hardState()),
+                summary,
+                snapshots,
+                inUse ? List.of() : refusals,
+                own.corruptSnapshots());
+    }
+
+    private Optional<StoreReport.LoggedMembership> membershipIn(ReplayedLog log) throws IOException {
+        List<LogEntry> latest = new ArrayList<>();
+        long index = log.runs().stream()
+                .filter(WalRun::membership)
+                .mapToLong(WalRun::last)
+                .max()
+                .orElse(0);
+        entries(index, index, latest::add);
+        return latest.stream()
+                .findFirst()
+                .map(entry -> new StoreReport.LoggedMembership(entry.position(), Membership.decode(entry.data())));
+    }
+
+    void entries(long from, long to, Consumer<LogEntry> visitor) throws IOException {
+        ReplayedLog log = intact;
+        if (log == null) {
+            throw new IllegalStateException("call overview() or verify() before entries()");
+        }
+        try (WalSegments segments = new WalSegments(disk, host.storeId())) {
+            for (WalRun run : log.runs()) {
+                long first = Math.max(Math.max(from, log.base().index() + 1), run.first());
+                long last = Math.min(to, run.last());
+                if (first <= last) {
+                    Optional<EntryRun> whole = segments.read(run);
+                    if (whole.isEmpty()) {
+                        requireStopped();
+                        throw run.corruption(disk, id);
+                    }
+                    whole.get().slice(first, last).entries().forEach(visitor);
+                }
+            }
+        }
+    }
+}

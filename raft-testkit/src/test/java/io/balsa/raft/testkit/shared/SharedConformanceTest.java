@@ -1,0 +1,151 @@
+package io.balsa.raft.testkit.shared;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.Scrub;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.testkit.conformance.OnSimulatedDisk;
+import io.balsa.raft.testkit.conformance.StorageConformance;
+import io.balsa.raft.testkit.conformance.StorageUnderTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The storage contract, checked on one group of a shared store while another group writes and the collector runs. */
+class SharedConformanceTest {
+
+    private static final StorageUnderTest SIMULATED = new OnSimulatedDisk(BusyHost::new);
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> holdsOnASimulatedDisk() {
+        return checks(SIMULATED);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> holdsOnRealFiles(@TempDir Path parent) {
+        return checks(() -> {
+            Path directory = Files.createTempDirectory(parent, "store");
+            return () -> new BusyHost(new NioDisk(directory));
+        });
+    }
+
+    private static Stream<DynamicTest> checks(StorageUnderTest storage) {
+        return StorageConformance.promises(storage).stream()
+                .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(storage)));
+    }
+
+    private static final class BusyHost implements Storage {
+
+        private final SharedFileStorage host;
+        private Storage group;
+        private Storage other;
+
+        BusyHost(Disk disk) {
+            host = SharedFileStorage.builder(disk)
+                    .segmentBytes(disk instanceof NioDisk ? 65_536 : 4096)
+                    .build();
+        }
+
+        @Override
+        public StoredState open(NodeIdentity identity, Membership founding) {
+            host.open(identity);
+            try {
+                group = host.group(7);
+                StoredState state = group.open(identity, founding);
+                other = host.group(8);
+                other.open(identity, founding);
+                return state;
+            } catch (RuntimeException e) {
+                host.close();
+                throw e;
+            }
+        }
+
+        @Override
+        public void append(EntryRun run) {
+            host.collect();
+            other.append(EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[900])));
+            group.append(run);
+        }
+
+        @Override
+        public void writeHardState(HardState hardState) {
+            group.writeHardState(hardState);
+        }
+
+        @Override
+        public boolean hasRoom() {
+            host.collect();
+            return group.hasRoom();
+        }
+
+        @Override
+        public void checkIntact() {
+            host.checkIntact();
+        }
+
+        @Override
+        public void sync() {
+            group.sync();
+        }
+
+        @Override
+        public List<EntryRun> read(long from, long to, int maxBytes) {
+            return group.read(from, to, maxBytes);
+        }
+
+        @Override
+        public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
+            return group.beginSnapshot(last, membershipIndex, membership);
+        }
+
+        @Override
+        public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+            return group.receiveSnapshot(announced);
+        }
+
+        @Override
+        public Optional<SnapshotSource> openSnapshot(LogPosition last) {
+            return group.openSnapshot(last);
+        }
+
+        @Override
+        public void installSnapshot(SnapshotInfo snapshot) {
+            group.installSnapshot(snapshot);
+        }
+
+        @Override
+        public void compact(long index) {
+            group.compact(index);
+        }
+
+        @Override
+        public Scrub scrub() {
+            return new Scrub(host.scrub(), group.scrub().damage());
+        }
+
+        @Override
+        public void close() {
+            host.close();
+        }
+    }
+}
