@@ -39,7 +39,7 @@ class ScrubbedNodeTest {
     private Path directory;
 
     /** Counts commands. */
-    private static final class Counter implements StateMachine {
+    static final class Counter implements StateMachine {
 
         private final AtomicLong count = new AtomicLong();
 

@@ -17,11 +17,14 @@ import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.conformance.OnSimulatedDisk;
 import io.balsa.raft.testkit.conformance.StorageConformance;
+import io.balsa.raft.testkit.conformance.StoragePromise;
 import io.balsa.raft.testkit.conformance.StorageUnderTest;
+import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -36,20 +39,29 @@ class SharedConformanceTest {
     @TestFactory
     @Tag("long")
     Stream<DynamicTest> holdsOnASimulatedDisk() {
-        return checks(SIMULATED);
+        return checks(SIMULATED, promise -> !promise.needs().contains(Ability.CRASH_AT_OPERATION));
+    }
+
+    @TestFactory
+    @Tag("soak")
+    Stream<DynamicTest> holdsAtEveryCrashPoint() {
+        return checks(SIMULATED, promise -> promise.needs().contains(Ability.CRASH_AT_OPERATION));
     }
 
     @TestFactory
     @Tag("long")
     Stream<DynamicTest> holdsOnRealFiles(@TempDir Path parent) {
-        return checks(() -> {
-            Path directory = Files.createTempDirectory(parent, "store");
-            return () -> new BusyHost(new NioDisk(directory));
-        });
+        return checks(
+                () -> {
+                    Path directory = Files.createTempDirectory(parent, "store");
+                    return () -> new BusyHost(new NioDisk(directory));
+                },
+                promise -> true);
     }
 
-    private static Stream<DynamicTest> checks(StorageUnderTest storage) {
+    private static Stream<DynamicTest> checks(StorageUnderTest storage, Predicate<StoragePromise> filter) {
         return StorageConformance.promises(storage).stream()
+                .filter(filter)
                 .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(storage)));
     }
 

@@ -28,159 +28,198 @@ import org.junit.jupiter.api.Test;
 /** Corruption of a shared store costs no vote, is never silent, and affects as few groups as possible. */
 class SharedCorruptionTest {
 
-private static final String FIRST = "wal-00000000.seg";
-private static final int RECORD_BYTES = 264;
-private static final LogPosition LAST = new LogPosition(6, 2);
+    private static final String FIRST = "wal-00000000.seg";
+    private static final int RECORD_BYTES = 264;
+    private static final LogPosition LAST = new LogPosition(6, 2);
 
-private SimulatedDisk disk;
-private int countdown = -1;
+    private SimulatedDisk disk;
+    private int countdown = -1;
 
-/** Groups 0, 1 and 2 take turns, and fill more than one segment. */
-private TestHost fill() {
-disk = new SimulatedDisk("disk", (operation, file) -> { if (countdown-- == 0) { throw new SimulatedDisk.PowerCut(0.5); } });
-TestHost host = new TestHost(disk);
-for (int i = 0; i < 18; i++) { host.group(i % 3).writeHardState(vote(2)); host.group(i % 3).append(run(1 + i / 3, 2, 1)); }
-host.group(0).sync();
-return host;
-}
+    /** Groups 0, 1 and 2 take turns, and fill more than one segment. */
+    private TestHost fill() {
+        disk = new SimulatedDisk("disk", (operation, file) -> {
+            if (countdown-- == 0) {
+                throw new SimulatedDisk.PowerCut(0.5);
+            }
+        });
+        TestHost host = new TestHost(disk);
+        for (int i = 0; i < 18; i++) {
+            host.group(i % 3).writeHardState(vote(2));
+            host.group(i % 3).append(run(1 + i / 3, 2, 1));
+        }
+        host.group(0).sync();
+        return host;
+    }
 
-private void flip(String name, long position) throws IOException {
-try (DiskFile file = disk.open(name)) {
-ByteBuffer one = file.readAll(ByteBuffer.allocate(1), position);
-file.writeAll(one.put(0, (byte) (one.get(0) ^ 4)), position);
-file.force();
-}
-}
+    private void flip(String name, long position) throws IOException {
+        try (DiskFile file = disk.open(name)) {
+            ByteBuffer one = file.readAll(ByteBuffer.allocate(1), position);
+            file.writeAll(one.put(0, (byte) (one.get(0) ^ 4)), position);
+            file.force();
+        }
+    }
 
-private List<Long> lastIndexes(LogPosition promised) {
-try (TestHost host = new TestHost(disk)) {
-List<Long> indexes = new ArrayList<>();
-for (int id = 0; id < 3; id++) {
-StoredState state = host.open(id);
-host.collect();
-assertThat(state.hardState()).isEqualTo(vote(2));
-assertThat(state.promised()).isEqualTo(promised);
-assertThat(host.runs(id, state.base().index() + 1)).allMatch(run -> run.equals(run(run.firstIndex(), 2, 1)));
-indexes.add(state.last().index());
-}
-return indexes;
-}
-}
+    private List<Long> lastIndexes(LogPosition promised) {
+        try (TestHost host = new TestHost(disk)) {
+            List<Long> indexes = new ArrayList<>();
+            for (int id = 0; id < 3; id++) {
+                StoredState state = host.open(id);
+                host.collect();
+                assertThat(state.hardState()).isEqualTo(vote(2));
+                assertThat(state.promised()).isEqualTo(promised);
+                assertThat(host.runs(id, state.base().index() + 1))
+                        .allMatch(run -> run.equals(run(run.firstIndex(), 2, 1)));
+                indexes.add(state.last().index());
+            }
+            return indexes;
+        }
+    }
 
-@Test @Tag("long") void aFlippedBitAnywhereAffectsAtMostOneGroup() throws IOException {
-for (String name : List.of(FIRST, "wal-00000001.seg", "catalog-a", "catalog-b")) {
-for (int position = 0; position < (name.startsWith("wal") ? 4096 : 1100); position += 7) {
-fill().close();
-flip(name, position);
+    @Test
+    @Tag("long")
+    void aFlippedBitAnywhereAffectsAtMostOneGroup() throws IOException {
+        for (String name : List.of(FIRST, "wal-00000001.seg", "catalog-a", "catalog-b")) {
+            for (int position = 0; position < (name.startsWith("wal") ? 4096 : 1100); position += 7) {
+                fill().close();
+                flip(name, position);
 
-List<Long> found = lastIndexes(LAST);
+                List<Long> found = lastIndexes(LAST);
 
-assertThat(found).as("%s at %d", name, position).filteredOn(last -> last < 6).hasSizeLessThan(name.startsWith("wal") ? 2 : 1);
-assertThat(lastIndexes(LAST)).isEqualTo(found);
-}
-}
-}
+                assertThat(found)
+                        .as("%s at %d", name, position)
+                        .filteredOn(last -> last < 6)
+                        .hasSizeLessThan(name.startsWith("wal") ? 2 : 1);
+                assertThat(lastIndexes(LAST)).isEqualTo(found);
+            }
+        }
+    }
 
-@Test void aSummaryAttributesLostHeadersAndRepairEnds() throws IOException {
-fill().close();
-flip(FIRST, 4 * RECORD_BYTES);
-flip(FIRST, 5 * RECORD_BYTES);
-assertThatThrownBy(() -> new TestHost(SharedFileStorage.builder(disk).repairFromPeers(false))).isInstanceOf(CorruptionException.class).hasMessageContaining("group 1");
-assertThat(lastIndexes(LAST)).containsExactly(6L, 1L, 1L);
+    @Test
+    void aSummaryAttributesLostHeadersAndRepairEnds() throws IOException {
+        fill().close();
+        flip(FIRST, 4 * RECORD_BYTES);
+        flip(FIRST, 5 * RECORD_BYTES);
+        assertThatThrownBy(() -> new TestHost(SharedFileStorage.builder(disk).repairFromPeers(false)))
+                .isInstanceOf(CorruptionException.class)
+                .hasMessageContaining("group 1");
+        assertThat(lastIndexes(LAST)).containsExactly(6L, 1L, 1L);
 
-try (TestHost host = new TestHost(disk)) { IntStream.rangeClosed(2, 6).forEach(index -> host.group(1).append(run(index, 2, 1))); }
+        try (TestHost host = new TestHost(disk)) {
+            IntStream.rangeClosed(2, 6).forEach(index -> host.group(1).append(run(index, 2, 1)));
+        }
 
-assertThat(lastIndexes(LAST)).containsExactly(6L, 6L, 1L);
-}
+        assertThat(lastIndexes(LAST)).containsExactly(6L, 6L, 1L);
+    }
 
-@Test void aMissingSegmentMakesEveryGroupRepairDespiteCrashes() throws IOException {
-for (String name : List.of(FIRST, "wal-00000001.seg")) {
-boolean finished = false;
-for (int point = 0; !finished; point++) {
-fill().close();
-disk.delete(name);
-disk.syncDirectory();
-countdown = point;
-try { new TestHost(disk).close(); finished = true;
-} catch (SimulatedDisk.PowerCut expected) { disk.crash(SimulatedDisk.Crash.KEEP_RANDOM, new Draws(point)); }
-countdown = -1;
+    @Test
+    void aMissingSegmentMakesEveryGroupRepairDespiteCrashes() throws IOException {
+        for (String name : List.of(FIRST, "wal-00000001.seg")) {
+            boolean finished = false;
+            for (int point = 0; !finished; point++) {
+                fill().close();
+                disk.delete(name);
+                disk.syncDirectory();
+                countdown = point;
+                try {
+                    new TestHost(disk).close();
+                    finished = true;
+                } catch (SimulatedDisk.PowerCut expected) {
+                    disk.crash(SimulatedDisk.Crash.KEEP_RANDOM, new Draws(point));
+                }
+                countdown = -1;
 
-assertThat(lastIndexes(new LogPosition(Long.MAX_VALUE, 2))).containsOnly(0L);
-assertThat(disk.list()).anyMatch(file -> file.endsWith(".damaged"));
-}
-}
-}
+                assertThat(lastIndexes(new LogPosition(Long.MAX_VALUE, 2))).containsOnly(0L);
+                assertThat(disk.list()).anyMatch(file -> file.endsWith(".damaged"));
+            }
+        }
+    }
 
-@Test void aSoleVoterIsNotRepaired() throws IOException {
-try (TestHost host = fill()) {
-host.group(0).append(EntryRun.of(7, 2, EntryKind.MEMBERSHIP, List.of(Membership.ofVoters(List.of(Member.of(1, "a"))).encode())));
-}
-flip(FIRST, 200);
+    @Test
+    void aSoleVoterIsNotRepaired() throws IOException {
+        try (TestHost host = fill()) {
+            host.group(0)
+                    .append(EntryRun.of(
+                            7,
+                            2,
+                            EntryKind.MEMBERSHIP,
+                            List.of(Membership.ofVoters(List.of(Member.of(1, "a")))
+                                    .encode())));
+        }
+        flip(FIRST, 200);
 
-assertThatThrownBy(() -> new TestHost(disk)).isInstanceOf(CorruptionException.class);
-flip(FIRST, 200);
-assertThat(new TestHost(disk).open(0).last().index()).isEqualTo(7);
-}
+        assertThatThrownBy(() -> new TestHost(disk)).isInstanceOf(CorruptionException.class);
+        flip(FIRST, 200);
+        assertThat(new TestHost(disk).open(0).last().index()).isEqualTo(7);
+    }
 
-@Test void aVoteLostFromBothCatalogsIsRefused() throws IOException {
-for (int position = 0; position < 600; position += 40) {
-fill();
-disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
-flip("catalog-a", position);
-flip("catalog-b", position);
+    @Test
+    void aVoteLostFromBothCatalogsIsRefused() throws IOException {
+        for (int position = 0; position < 600; position += 40) {
+            fill();
+            disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
+            flip("catalog-a", position);
+            flip("catalog-b", position);
 
-assertThatThrownBy(() -> new TestHost(disk)).hasMessageContaining("votes are lost");
-}
-}
+            assertThatThrownBy(() -> new TestHost(disk)).hasMessageContaining("votes are lost");
+        }
+    }
 
-@Test void corruptionBehindASnapshotNeedsNoRepair() throws IOException {
-try (TestHost host = fill()) { host.snapshot(0, new LogPosition(2, 2), 10); }
-flip(FIRST, 200);
+    @Test
+    void corruptionBehindASnapshotNeedsNoRepair() throws IOException {
+        try (TestHost host = fill()) {
+            host.snapshot(0, new LogPosition(2, 2), 10);
+        }
+        flip(FIRST, 200);
 
-assertThat(lastIndexes(LAST)).containsOnly(6L);
-}
+        assertThat(lastIndexes(LAST)).containsOnly(6L);
+    }
 
-@Test void scrubbingReplacesACatalogAndReportsEntriesUntilTheyAreCompacted() throws IOException {
-TestHost host = fill();
-flip(FIRST, 4 * RECORD_BYTES);
-flip(FIRST, 5 * RECORD_BYTES + 200);
-flip("catalog-a", 20);
+    @Test
+    void scrubbingReplacesACatalogAndReportsEntriesUntilTheyAreCompacted() throws IOException {
+        TestHost host = fill();
+        flip(FIRST, 4 * RECORD_BYTES);
+        flip(FIRST, 5 * RECORD_BYTES + 200);
+        flip("catalog-a", 20);
 
-host.scrub();
+        host.scrub();
 
-assertThat(host.storage.corruptGroups()).containsExactly(1, 2);
-assertThat(host.group(0).scrub()).isEqualTo(Scrub.NEVER);
-assertThat(host.group(1).scrub().damage().orElseThrow().lastIndex()).isEqualTo(2);
-assertThatThrownBy(() -> host.runs(1, 1)).isInstanceOf(CorruptionException.class);
-host.compact(1, 2, 2);
-assertThat(host.storage.corruptGroups()).containsExactly(2);
-host.close();
-disk.delete("catalog-b");
-assertThat(lastIndexes(LAST)).containsExactly(6L, 6L, 1L);
-}
+        assertThat(host.storage.corruptGroups()).containsExactly(1, 2);
+        assertThat(host.group(0).scrub()).isEqualTo(Scrub.NEVER);
+        assertThat(host.group(1).scrub().damage().orElseThrow().lastIndex()).isEqualTo(2);
+        assertThatThrownBy(() -> host.runs(1, 1)).isInstanceOf(CorruptionException.class);
+        host.compact(1, 2, 2);
+        assertThat(host.storage.corruptGroups()).containsExactly(2);
+        host.close();
+        disk.delete("catalog-b");
+        assertThat(lastIndexes(LAST)).containsExactly(6L, 6L, 1L);
+    }
 
-@Test void aDeferredSnapshotIsScrubbedAndItsGroupRepairs() throws IOException {
-TestHost host = fill();
-host.snapshot(1, new LogPosition(4, 2), 500_000);
-host.group(1).compact(4);
-flip("group-1/snapshot-0000000000000004-0000000000000002.snap", 450_000);
-assertThat(host.open(1, view -> view.deferSnapshotVerification(5)).snapshot()).isPresent();
+    @Test
+    void aDeferredSnapshotIsScrubbedAndItsGroupRepairs() throws IOException {
+        TestHost host = fill();
+        host.snapshot(1, new LogPosition(4, 2), 500_000);
+        host.group(1).compact(4);
+        flip("group-1/snapshot-0000000000000004-0000000000000002.snap", 450_000);
+        assertThat(host.open(1, view -> view.deferSnapshotVerification(5)).snapshot())
+                .isPresent();
 
-host.scrub();
+        host.scrub();
 
-assertThat(host.storage.corruptGroups()).containsExactly(1);
-assertThat(host.open(1, view -> view.deferSnapshotVerification(5)).snapshot()).isEmpty();
-host.close();
-assertThat(lastIndexes(LAST)).containsExactly(6L, 0L, 6L);
-}
+        assertThat(host.storage.corruptGroups()).containsExactly(1);
+        assertThat(host.open(1, view -> view.deferSnapshotVerification(5)).snapshot())
+                .isEmpty();
+        host.close();
+        assertThat(lastIndexes(LAST)).containsExactly(6L, 0L, 6L);
+    }
 
-@Test void discardingKeepsTheVoteAndTheOtherGroups() {
-try (TestHost host = fill()) {
-host.compact(1, 4, 2);
+    @Test
+    void discardingKeepsTheVoteAndTheOtherGroups() {
+        try (TestHost host = fill()) {
+            host.compact(1, 4, 2);
 
-assertThat(host.open(1, view -> view.discardOnOpen(77)).snapshot()).isPresent();
-assertThat(host.open(1, view -> view.discardOnOpen(1)).snapshot()).isEmpty();
-}
-assertThat(lastIndexes(LAST)).containsExactly(6L, 0L, 6L);
-}
+            assertThat(host.open(1, view -> view.discardOnOpen(77)).snapshot()).isPresent();
+            assertThat(host.open(1, view -> view.discardOnOpen(1)).snapshot()).isEmpty();
+        }
+        assertThat(lastIndexes(LAST)).containsExactly(6L, 0L, 6L);
+    }
 }

@@ -26,142 +26,197 @@ import org.junit.jupiter.api.Test;
 /** Interrupts a workload with truncation, collection and deletion at each disk operation, and then its recovery. */
 class SharedCrashTest {
 
-private static final int GROUPS = 4;
-private static final List<Crash> CRASHES = List.of(Crash.values());
+    private static final int GROUPS = 4;
+    private static final List<Crash> CRASHES = List.of(Crash.values());
 
-@Test void aSampleOfCrashesLosesNothingSynced() { enumerate(0, 17); }
+    @Test
+    void aSampleOfCrashesLosesNothingSynced() {
+        enumerate(0, 17);
+    }
 
-@Test @Tag("long") void everyCrashPointInEveryModeLosesNothingSynced() { IntStream.range(0, CRASHES.size()).forEach(seed -> enumerate(seed, 1)); }
+    @Test
+    @Tag("long")
+    void everyCrashPointInEveryModeLosesNothingSynced() {
+        IntStream.range(0, CRASHES.size()).forEach(seed -> enumerate(seed, 1));
+    }
 
-@Test @Tag("soak") void manyWorkloadsLoseNothingSynced() { IntStream.range(0, Integer.getInteger("wal.workloads", 100) * CRASHES.size()).forEach(seed -> enumerate(seed, 1)); }
+    @Test
+    @Tag("soak")
+    void manyWorkloadsLoseNothingSynced() {
+        IntStream.range(0, Integer.getInteger("wal.workloads", 100) * CRASHES.size())
+                .forEach(seed -> enumerate(seed, 1));
+    }
 
-private static void enumerate(int seed, int stride) {
-for (int point = 0; ; point += stride) {
-Trial trial = new Trial(seed, point);
-boolean finished = trial.attempt(point, trial::work);
-trial.attempt(trial.draws.nextInt(30), trial::check);
-assertThat(trial.attempt(-1, trial::check)).isTrue();
-if (finished) {
-assertThat(trial.listing).contains("catalog-a").doesNotContain("wal-00000001.seg");
-return;
-}
-}
-}
+    private static void enumerate(int seed, int stride) {
+        for (int point = 0; ; point += stride) {
+            Trial trial = new Trial(seed, point);
+            boolean finished = trial.attempt(point, trial::work);
+            trial.attempt(trial.draws.nextInt(30), trial::check);
+            assertThat(trial.attempt(-1, trial::check)).isTrue();
+            if (finished) {
+                assertThat(trial.listing).contains("catalog-a").doesNotContain("wal-00000001.seg");
+                return;
+            }
+        }
+    }
 
-/** A group's state; the log includes the entries that snapshots cover. */
-private record Model(boolean stored, long term, List<LogEntry> log) {}
+    /** A group's state; the log includes the entries that snapshots cover. */
+    private record Model(boolean stored, long term, List<LogEntry> log) {}
 
-private static final class Trial implements SimulatedDisk.Faults {
+    private static final class Trial implements SimulatedDisk.Faults {
 
-private final SimulatedDisk disk = new SimulatedDisk("disk", this);
-private final List<List<Model>> sinceSync = new ArrayList<>();
-private final int[] covered = new int[GROUPS];
-private final int seed;
-private final int point;
-private final Draws draws;
-private List<String> listing = List.of();
-private int crashes;
-private int countdown;
+        private final SimulatedDisk disk = new SimulatedDisk("disk", this);
+        private final List<List<Model>> sinceSync = new ArrayList<>();
+        private final int[] covered = new int[GROUPS];
+        private final int seed;
+        private final int point;
+        private final Draws draws;
+        private List<String> listing = List.of();
+        private int crashes;
+        private int countdown;
 
-Trial(int seed, int point) {
-this.seed = seed;
-this.point = point;
-draws = new Draws(seed * 10_000L + point);
-for (int id = 0; id < GROUPS; id++) { sinceSync.add(new ArrayList<>(List.of(new Model(false, 0, List.of())))); }
-}
+        Trial(int seed, int point) {
+            this.seed = seed;
+            this.point = point;
+            draws = new Draws(seed * 10_000L + point);
+            for (int id = 0; id < GROUPS; id++) {
+                sinceSync.add(new ArrayList<>(List.of(new Model(false, 0, List.of()))));
+            }
+        }
 
-@Override public void before(Operation operation, String file) throws IOException {
-if (operation != Operation.READ && countdown-- == 0) {
-if (mode() == Crash.PROCESS_ONLY && operation == Operation.FORCE) { throw new IOException("injected"); }
-throw new PowerCut(draws.nextDouble());
-}
-}
+        @Override
+        public void before(Operation operation, String file) throws IOException {
+            if (operation != Operation.READ && countdown-- == 0) {
+                if (mode() == Crash.PROCESS_ONLY && operation == Operation.FORCE) {
+                    throw new IOException("injected");
+                }
+                throw new PowerCut(draws.nextDouble());
+            }
+        }
 
-private Crash mode() { return CRASHES.get((seed + point + crashes) % CRASHES.size()); }
+        private Crash mode() {
+            return CRASHES.get((seed + point + crashes) % CRASHES.size());
+        }
 
-boolean attempt(int operations, Consumer<TestHost> action) {
-countdown = operations;
-try { action.accept(new TestHost(disk)); listing = disk.list(); return true;
-} catch (PowerCut expected) { return false;
-} catch (StorageException | IOException e) { assertThat(e).as("seed %d, point %d", seed, point).hasMessageContaining("injected"); return false;
-} finally { disk.crash(mode(), draws); crashes++; }
-}
+        boolean attempt(int operations, Consumer<TestHost> action) {
+            countdown = operations;
+            try {
+                action.accept(new TestHost(disk));
+                listing = disk.list();
+                return true;
+            } catch (PowerCut expected) {
+                return false;
+            } catch (StorageException | IOException e) {
+                assertThat(e).as("seed %d, point %d", seed, point).hasMessageContaining("injected");
+                return false;
+            } finally {
+                disk.crash(mode(), draws);
+                crashes++;
+            }
+        }
 
-void work(TestHost host) {
-Random random = new Random(seed / CRASHES.size());
-for (int step = 0; step < 70; step++) {
-int id = step % 20 == 0 ? 0 : 1 + random.nextInt(GROUPS - 1); // group 0 is cold, so it gets moved
-if (!latest(id).stored) { sinceSync.get(id).add(new Model(true, latest(id).term, List.of())); host.open(id); settle(id); }
-append(host, id, random);
-if (step % 16 == 15) { delete(host, id);
-} else if (step % 5 == 4) { snapshot(host, id, random.nextInt(3) - 1);
-} else if (random.nextInt(3) == 0) { host.group(id).sync(); IntStream.range(0, GROUPS).forEach(this::settle); }
-host.storage.collect();
-}
-host.close();
-IntStream.range(0, GROUPS).forEach(this::settle);
-}
+        void work(TestHost host) {
+            Random random = new Random(seed / CRASHES.size());
+            for (int step = 0; step < 70; step++) {
+                int id = step % 20 == 0 ? 0 : 1 + random.nextInt(GROUPS - 1); // group 0 is cold, so it gets moved
+                if (!latest(id).stored) {
+                    sinceSync.get(id).add(new Model(true, latest(id).term, List.of()));
+                    host.open(id);
+                    settle(id);
+                }
+                append(host, id, random);
+                if (step % 16 == 15) {
+                    delete(host, id);
+                } else if (step % 5 == 4) {
+                    snapshot(host, id, random.nextInt(3) - 1);
+                } else if (random.nextInt(3) == 0) {
+                    host.group(id).sync();
+                    IntStream.range(0, GROUPS).forEach(this::settle);
+                }
+                host.storage.collect();
+            }
+            host.close();
+            IntStream.range(0, GROUPS).forEach(this::settle);
+        }
 
-private void append(TestHost host, int id, Random random) {
-Model before = latest(id);
-int kept = Math.max(covered[id], before.log.size() - random.nextInt(3));
-long term = before.term + (kept < before.log.size() || kept == 0 ? 1 : 0);
-EntryRun run = run(kept + 1, term, 1 + random.nextInt(3));
-expect(id, kept, run);
-host.group(id).writeHardState(vote(term));
-host.group(id).append(run);
-}
+        private void append(TestHost host, int id, Random random) {
+            Model before = latest(id);
+            int kept = Math.max(covered[id], before.log.size() - random.nextInt(3));
+            long term = before.term + (kept < before.log.size() || kept == 0 ? 1 : 0);
+            EntryRun run = run(kept + 1, term, 1 + random.nextInt(3));
+            expect(id, kept, run);
+            host.group(id).writeHardState(vote(term));
+            host.group(id).append(run);
+        }
 
-private void expect(int id, int kept, EntryRun run) {
-sinceSync.get(id).add(new Model(true, run.term(), Stream.concat(latest(id).log.stream().limit(kept), run.entries().stream()).toList()));
-}
+        private void expect(int id, int kept, EntryRun run) {
+            sinceSync
+                    .get(id)
+                    .add(new Model(
+                            true,
+                            run.term(),
+                            Stream.concat(latest(id).log.stream().limit(kept), run.entries().stream())
+                                    .toList()));
+        }
 
-/** Installs a snapshot that ends before, at or beyond the end of the unsynced log. */
-private void snapshot(TestHost host, int id, int beyond) {
-int size = latest(id).log.size();
-if (beyond > 0) { expect(id, size, run(size + 1, latest(id).term, beyond)); }
-covered[id] = Math.max(covered[id] + 1, size + beyond);
-List<LogEntry> prefix = latest(id).log.subList(0, covered[id]);
-sinceSync.get(id).add(0, new Model(true, latest(id).term, prefix));
-host.group(id).installSnapshot(host.snapshot(id, prefix.get(prefix.size() - 1).position(), 10));
-}
+        /** Installs a snapshot that ends before, at or beyond the end of the unsynced log. */
+        private void snapshot(TestHost host, int id, int beyond) {
+            int size = latest(id).log.size();
+            if (beyond > 0) {
+                expect(id, size, run(size + 1, latest(id).term, beyond));
+            }
+            covered[id] = Math.max(covered[id] + 1, size + beyond);
+            List<LogEntry> prefix = latest(id).log.subList(0, covered[id]);
+            sinceSync.get(id).add(0, new Model(true, latest(id).term, prefix));
+            host.group(id)
+                    .installSnapshot(
+                            host.snapshot(id, prefix.get(prefix.size() - 1).position(), 10));
+        }
 
-private void delete(TestHost host, int id) {
-sinceSync.get(id).add(new Model(false, latest(id).term, List.of()));
-covered[id] = 0;
-host.group(id).close();
-host.storage.delete(id);
-settle(id);
-host.storage.finishDeletion(id);
-}
+        private void delete(TestHost host, int id) {
+            sinceSync.get(id).add(new Model(false, latest(id).term, List.of()));
+            covered[id] = 0;
+            host.group(id).close();
+            host.storage.delete(id);
+            settle(id);
+            host.storage.finishDeletion(id);
+        }
 
-private Model latest(int id) { return sinceSync.get(id).get(sinceSync.get(id).size() - 1); }
+        private Model latest(int id) {
+            return sinceSync.get(id).get(sinceSync.get(id).size() - 1);
+        }
 
-private void settle(int id) { sinceSync.set(id, new ArrayList<>(List.of(latest(id)))); }
+        private void settle(int id) {
+            sinceSync.set(id, new ArrayList<>(List.of(latest(id))));
+        }
 
-/** Whatever a recovery returns becomes the only state that the next one may find. */
-void check(TestHost host) {
-host.storage.unfinishedDeletions().forEach(host.storage::finishDeletion);
-for (int id = 0; id < GROUPS; id++) {
-String where = "seed " + seed + ", point " + point + ", group " + id;
-List<Model> allowed = sinceSync.get(id);
-boolean stored = host.storage.groups().contains(id);
-allowed.removeIf(model -> model.stored != stored);
-assertThat(allowed).as(where).isNotEmpty();
-allowed.add(new Model(true, latest(id).term, latest(id).log));
-StoredState state = host.open(id);
-long term = state.hardState().currentTerm();
-assertThat(allowed.stream().map(Model::term)).as(where).contains(term);
-assertThat(term).as(where).isGreaterThanOrEqualTo(state.last().term());
-assertThat(state.promised()).as(where).isEqualTo(state.last());
-int base = (int) state.base().index();
-List<LogEntry> found = host.runs(id, base + 1).stream().flatMap(run -> run.entries().stream()).toList();
-allowed.removeIf(model -> model.log.size() < base || !model.log.subList(base, model.log.size()).equals(found) || (base > 0 && !model.log.get(base - 1).position().equals(state.base())));
-assertThat(allowed).as(where).isNotEmpty();
-allowed.add(new Model(true, term, latest(id).log));
-settle(id);
-}
-host.collect();
-}
-}
+        /** Whatever a recovery returns becomes the only state that the next one may find. */
+        void check(TestHost host) {
+            host.storage.unfinishedDeletions().forEach(host.storage::finishDeletion);
+            for (int id = 0; id < GROUPS; id++) {
+                String where = "seed " + seed + ", point " + point + ", group " + id;
+                List<Model> allowed = sinceSync.get(id);
+                boolean stored = host.storage.groups().contains(id);
+                allowed.removeIf(model -> model.stored != stored);
+                assertThat(allowed).as(where).isNotEmpty();
+                allowed.add(new Model(true, latest(id).term, latest(id).log));
+                StoredState state = host.open(id);
+                long term = state.hardState().currentTerm();
+                assertThat(allowed.stream().map(Model::term)).as(where).contains(term);
+                assertThat(term).as(where).isGreaterThanOrEqualTo(state.last().term());
+                assertThat(state.promised()).as(where).isEqualTo(state.last());
+                int base = (int) state.base().index();
+                List<LogEntry> found = host.runs(id, base + 1).stream()
+                        .flatMap(run -> run.entries().stream())
+                        .toList();
+                allowed.removeIf(model -> model.log.size() < base
+                        || !model.log.subList(base, model.log.size()).equals(found)
+                        || (base > 0 && !model.log.get(base - 1).position().equals(state.base())));
+                assertThat(allowed).as(where).isNotEmpty();
+                allowed.add(new Model(true, term, latest(id).log));
+                settle(id);
+            }
+            host.collect();
+        }
+    }
 }

@@ -39,194 +39,248 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SharedFileStorageTest {
 
-private final List<Operation> operations = new ArrayList<>();
-private Runnable duringSync = () -> {};
-private final SimulatedDisk disk = new SimulatedDisk("disk", (operation, file) -> {
-operations.add(operation);
-if (operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY) {
-Runnable action = duringSync;
-duringSync = () -> {};
-action.run();
-duringSync = action;
-}
-});
+    private final List<Operation> operations = new ArrayList<>();
+    private Runnable duringSync = () -> {};
+    private final SimulatedDisk disk = new SimulatedDisk("disk", (operation, file) -> {
+        operations.add(operation);
+        if (operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY) {
+            Runnable action = duringSync;
+            duringSync = () -> {};
+            action.run();
+            duringSync = action;
+        }
+    });
 
-@TempDir private Path directory;
+    @TempDir
+    private Path directory;
 
-private TestHost crash() { duringSync = () -> {}; disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0)); return new TestHost(disk); }
+    private TestHost crash() {
+        duringSync = () -> {};
+        disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
+        return new TestHost(disk);
+    }
 
-@Test void thousandsOfGroupsShareWritesAndSyncs() {
-int groups = 2000;
-try (TestHost host = new TestHost(SharedFileStorage.builder(disk))) { IntStream.range(0, groups).forEach(host::open); }
-assertThat(Collections.frequency(operations, Operation.FORCE)).isLessThan(2 * groups + 50);
-TestHost host = new TestHost(SharedFileStorage.builder(disk));
-assertThat(host.group(0).hasRoom()).isTrue();
-operations.clear();
-IntStream.range(0, groups).forEach(host::open);
-assertThat(operations).isEmpty();
+    @Test
+    void thousandsOfGroupsShareWritesAndSyncs() {
+        int groups = 2000;
+        try (TestHost host = new TestHost(SharedFileStorage.builder(disk))) {
+            IntStream.range(0, groups).forEach(host::open);
+        }
+        assertThat(Collections.frequency(operations, Operation.FORCE)).isLessThan(2 * groups + 50);
+        TestHost host = new TestHost(SharedFileStorage.builder(disk));
+        assertThat(host.group(0).hasRoom()).isTrue();
+        operations.clear();
+        IntStream.range(0, groups).forEach(host::open);
+        assertThat(operations).isEmpty();
 
-for (int id = 0; id < groups; id++) { host.group(id).writeHardState(vote(1)); host.group(id).append(run(1, 1, 1)); }
-for (int id = 0; id < groups; id++) { host.group(id).sync(); assertThat(host.group(id).hasRoom()).isTrue(); }
+        for (int id = 0; id < groups; id++) {
+            host.group(id).writeHardState(vote(1));
+            host.group(id).append(run(1, 1, 1));
+        }
+        for (int id = 0; id < groups; id++) {
+            host.group(id).sync();
+            assertThat(host.group(id).hasRoom()).isTrue();
+        }
 
-assertThat(operations).hasSizeLessThan(10).filteredOn(Operation.FORCE::equals).hasSize(3);
-assertThat(crash().runs(groups - 1, 1)).containsExactly(run(1, 1, 1));
-}
+        assertThat(operations)
+                .hasSizeLessThan(10)
+                .filteredOn(Operation.FORCE::equals)
+                .hasSize(3);
+        assertThat(crash().runs(groups - 1, 1)).containsExactly(run(1, 1, 1));
+    }
 
-@Test void reopeningAGroupWithASnapshotOnlyReads() {
-try (TestHost host = new TestHost(disk)) { host.group(0).append(run(1, 1, 2)); host.compact(0, 1, 1); }
-TestHost host = new TestHost(disk);
-operations.clear();
+    @Test
+    void reopeningAGroupWithASnapshotOnlyReads() {
+        try (TestHost host = new TestHost(disk)) {
+            host.group(0).append(run(1, 1, 2));
+            host.compact(0, 1, 1);
+        }
+        TestHost host = new TestHost(disk);
+        operations.clear();
 
-assertThat(host.open(0).snapshot()).isPresent();
-assertThat(operations).containsOnly(Operation.READ);
-}
+        assertThat(host.open(0).snapshot()).isPresent();
+        assertThat(operations).containsOnly(Operation.READ);
+    }
 
-@Test void diskUseStaysBoundedBesideAnIdleGroup() {
-TestHost host = new TestHost(disk);
-host.group(0).append(run(1, 1, 1));
+    @Test
+    void diskUseStaysBoundedBesideAnIdleGroup() {
+        TestHost host = new TestHost(disk);
+        host.group(0).append(run(1, 1, 1));
 
-for (int index = 1; index <= 2000; index++) {
-host.group(1).append(run(index, 1, 1));
-for (int id : host.storage.groupsToCompact()) { host.compact(id, index, 1); }
-host.storage.collect();
-assertThat(disk.usedBytes()).isLessThan(14L * SEGMENT_BYTES);
-}
+        for (int index = 1; index <= 2000; index++) {
+            host.group(1).append(run(index, 1, 1));
+            for (int id : host.storage.groupsToCompact()) {
+                host.compact(id, index, 1);
+            }
+            host.storage.collect();
+            assertThat(disk.usedBytes()).isLessThan(14L * SEGMENT_BYTES);
+        }
 
-assertThat(crash().runs(0, 1)).containsExactly(run(1, 1, 1));
-}
+        assertThat(crash().runs(0, 1)).containsExactly(run(1, 1, 1));
+    }
 
-@Test void aFullDiskStillVotesDeletesAndCollects() {
-TestHost host = new TestHost(disk);
-disk.capacity(15L * SEGMENT_BYTES);
-List<EntryRun> kept = new ArrayList<>();
-assertThatThrownBy(() -> {
-for (int index = 1; index < 1000; index++) {
-host.group(0).append(run(index, 1, 1));
-kept.add(run(index, 1, 1));
-host.group(1).append(run(index, 1, 3));
-host.group(1).hasRoom();
-}
-}).isInstanceOf(StorageFullException.class);
-disk.capacity(disk.usedBytes());
-assertThat(host.group(0).hasRoom()).isFalse();
+    @Test
+    void aFullDiskStillVotesDeletesAndCollects() {
+        TestHost host = new TestHost(disk);
+        disk.capacity(15L * SEGMENT_BYTES);
+        List<EntryRun> kept = new ArrayList<>();
+        assertThatThrownBy(() -> {
+                    for (int index = 1; index < 1000; index++) {
+                        host.group(0).append(run(index, 1, 1));
+                        kept.add(run(index, 1, 1));
+                        host.group(1).append(run(index, 1, 3));
+                        host.group(1).hasRoom();
+                    }
+                })
+                .isInstanceOf(StorageFullException.class);
+        disk.capacity(disk.usedBytes());
+        assertThat(host.group(0).hasRoom()).isFalse();
 
-for (int term = 1; term <= 100; term++) { host.group(0).writeHardState(vote(term)); host.group(0).sync(); }
-assertThatThrownBy(() -> IntStream.range(2, 100).forEach(host::open)).isInstanceOf(StorageFullException.class);
-host.group(1).close();
-host.storage.delete(1);
-host.collect();
+        for (int term = 1; term <= 100; term++) {
+            host.group(0).writeHardState(vote(term));
+            host.group(0).sync();
+        }
+        assertThatThrownBy(() -> IntStream.range(2, 100).forEach(host::open)).isInstanceOf(StorageFullException.class);
+        host.group(1).close();
+        host.storage.delete(1);
+        host.collect();
 
-assertThat(host.group(0).hasRoom()).isTrue();
-disk.capacity(0);
-TestHost restarted = crash();
-assertThat(restarted.open(0).hardState()).isEqualTo(vote(100));
-assertThat(restarted.runs(0, 1)).isEqualTo(kept);
-}
+        assertThat(host.group(0).hasRoom()).isTrue();
+        disk.capacity(0);
+        TestHost restarted = crash();
+        assertThat(restarted.open(0).hardState()).isEqualTo(vote(100));
+        assertThat(restarted.runs(0, 1)).isEqualTo(kept);
+    }
 
-@Test void groupsAreOpenedDuringTheLogThreadsSyncsAndTheReverse() {
-TestHost host = new TestHost(disk);
-host.open(0);
-AtomicInteger term = new AtomicInteger();
-AtomicInteger created = new AtomicInteger(1);
-Runnable write = () -> {
-host.group(0).writeHardState(vote(term.incrementAndGet()));
-host.group(0).append(run(1, term.get(), 9));
-host.group(0).sync();
-host.collect();
-};
-Runnable open = () -> { host.open(1); host.open(created.incrementAndGet()); };
+    @Test
+    void groupsAreOpenedDuringTheLogThreadsSyncsAndTheReverse() {
+        TestHost host = new TestHost(disk);
+        host.open(0);
+        AtomicInteger term = new AtomicInteger();
+        AtomicInteger created = new AtomicInteger(1);
+        Runnable write = () -> {
+            host.group(0).writeHardState(vote(term.incrementAndGet()));
+            host.group(0).append(run(1, term.get(), 9));
+            host.group(0).sync();
+            host.collect();
+        };
+        Runnable open = () -> {
+            host.open(1);
+            host.open(created.incrementAndGet());
+        };
 
-for (int round = 1; round <= 60; round++) {
-duringSync = () -> {};
-host.group(1).append(run(round, 1, 1));
-duringSync = round % 2 == 0 ? write : open;
-(round % 2 == 0 ? open : write).run();
-}
+        for (int round = 1; round <= 60; round++) {
+            duringSync = () -> {};
+            host.group(1).append(run(round, 1, 1));
+            duringSync = round % 2 == 0 ? write : open;
+            (round % 2 == 0 ? open : write).run();
+        }
 
-TestHost restarted = crash();
-assertThat(restarted.storage.groups()).hasSize(created.get() + 1);
-assertThat(restarted.open(0).hardState()).isEqualTo(vote(term.get()));
-assertThat(restarted.runs(0, 1)).containsExactly(run(1, term.get(), 9));
-assertThat(restarted.runs(1, 1)).hasSize(60);
-}
+        TestHost restarted = crash();
+        assertThat(restarted.storage.groups()).hasSize(created.get() + 1);
+        assertThat(restarted.open(0).hardState()).isEqualTo(vote(term.get()));
+        assertThat(restarted.runs(0, 1)).containsExactly(run(1, term.get(), 9));
+        assertThat(restarted.runs(1, 1)).hasSize(60);
+    }
 
-@Test void lookUpsDoNotWaitForASync() {
-TestHost host = new TestHost(disk);
-host.group(0).writeHardState(vote(1));
-host.group(0).append(run(1, 1, 1));
-List<Boolean> answers = new ArrayList<>();
-duringSync = () -> answers.add(CompletableFuture.supplyAsync(() -> !host.storage.isDeleted(0) && host.storage.initialMembership(0).isPresent()).join());
+    @Test
+    void lookUpsDoNotWaitForASync() {
+        TestHost host = new TestHost(disk);
+        host.group(0).writeHardState(vote(1));
+        host.group(0).append(run(1, 1, 1));
+        List<Boolean> answers = new ArrayList<>();
+        duringSync = () -> answers.add(CompletableFuture.supplyAsync(() -> !host.storage.isDeleted(0)
+                        && host.storage.initialMembership(0).isPresent())
+                .join());
 
-host.group(0).sync();
+        host.group(0).sync();
 
-assertThat(answers).containsExactly(true, true, true);
-}
+        assertThat(answers).containsExactly(true, true, true);
+    }
 
-@Test @Tag("long") void readsScrubsAndDeletionsRunBesideCollection() {
-try (TestHost host = new TestHost(new NioDisk(directory))) {
-host.group(0).append(run(1, 1, 2));
-host.open(1);
-CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> { for (int term = 1; term < 400; term++) { host.group(1).append(run(1, term, 9)); host.collect(); } });
+    @Test
+    @Tag("long")
+    void readsScrubsAndDeletionsRunBesideCollection() {
+        try (TestHost host = new TestHost(new NioDisk(directory))) {
+            host.group(0).append(run(1, 1, 2));
+            host.open(1);
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+                for (int term = 1; term < 400; term++) {
+                    host.group(1).append(run(1, term, 9));
+                    host.collect();
+                }
+            });
 
-for (int round = 0; !writer.isDone(); round++) {
-assertThat(host.runs(0, 1)).containsExactly(run(1, 1, 2));
-host.storage.scrub();
-host.storage.checkIntact();
-if (round % 200 == 0) { host.open(2); host.group(2).close(); host.storage.delete(2); }
-}
+            for (int round = 0; !writer.isDone(); round++) {
+                assertThat(host.runs(0, 1)).containsExactly(run(1, 1, 2));
+                host.storage.scrub();
+                host.storage.checkIntact();
+                if (round % 200 == 0) {
+                    host.open(2);
+                    host.group(2).close();
+                    host.storage.delete(2);
+                }
+            }
 
-writer.join();
-assertThat(host.storage.corruptGroups()).isEmpty();
-}
-}
+            writer.join();
+            assertThat(host.storage.corruptGroups()).isEmpty();
+        }
+    }
 
-@Test void fileSetsAreLinkedAndGoWithTheirGroup() throws IOException {
-Path table = Files.writeString(directory.resolve("1.sst"), "rows");
-Path store = directory.resolve("store");
-try (TestHost host = new TestHost(new NioDisk(store))) {
-host.group(7).writeHardState(vote(3));
-host.group(7).append(run(1, 1, 1));
-assertThat(store.resolve("group-7")).doesNotExist();
-try (SnapshotSink sink = host.group(7).beginSnapshot(new LogPosition(1, 1), 0, TestHost.MEMBERS)) {
-sink.writeFiles(List.of(SnapshotFile.immutable(table)), () -> {});
-SnapshotInfo taken = sink.commit();
-assertThat(host.open(7).snapshot()).hasValue(taken);
-}
-assertThat(store.resolve("group-7")).isDirectoryContaining("glob:**/file-*.dat");
-assertThatThrownBy(() -> host.storage.delete(7)).hasMessageContaining("it is open");
+    @Test
+    void fileSetsAreLinkedAndGoWithTheirGroup() throws IOException {
+        Path table = Files.writeString(directory.resolve("1.sst"), "rows");
+        Path store = directory.resolve("store");
+        try (TestHost host = new TestHost(new NioDisk(store))) {
+            host.group(7).writeHardState(vote(3));
+            host.group(7).append(run(1, 1, 1));
+            assertThat(store.resolve("group-7")).doesNotExist();
+            try (SnapshotSink sink = host.group(7).beginSnapshot(new LogPosition(1, 1), 0, TestHost.MEMBERS)) {
+                sink.writeFiles(List.of(SnapshotFile.immutable(table)), () -> {});
+                SnapshotInfo taken = sink.commit();
+                assertThat(host.open(7).snapshot()).hasValue(taken);
+            }
+            assertThat(store.resolve("group-7")).isDirectoryContaining("glob:**/file-*.dat");
+            assertThatThrownBy(() -> host.storage.delete(7)).hasMessageContaining("it is open");
 
-host.group(7).close();
-host.storage.delete(7);
+            host.group(7).close();
+            host.storage.delete(7);
 
-assertThat(store.resolve("group-7")).doesNotExist();
-assertThat(host.storage.isDeleted(7)).isTrue();
-assertThat(host.open(7).hardState()).isEqualTo(vote(3));
-}
-}
+            assertThat(store.resolve("group-7")).doesNotExist();
+            assertThat(host.storage.isDeleted(7)).isTrue();
+            assertThat(host.open(7).hardState()).isEqualTo(vote(3));
+        }
+    }
 
-@Test void aDeletedSegmentStopsAllGroups() throws IOException {
-TestHost host = new TestHost(disk);
-host.open(0);
-disk.delete("wal-00000000.seg");
+    @Test
+    void aDeletedSegmentStopsAllGroups() throws IOException {
+        TestHost host = new TestHost(disk);
+        host.open(0);
+        disk.delete("wal-00000000.seg");
 
-assertThatThrownBy(host.storage::checkIntact).hasMessageContaining("wal-00000000.seg is missing");
-assertThatThrownBy(host.group(0)::sync).isInstanceOf(StorageException.class);
-}
+        assertThatThrownBy(host.storage::checkIntact).hasMessageContaining("wal-00000000.seg is missing");
+        assertThatThrownBy(host.group(0)::sync).isInstanceOf(StorageException.class);
+    }
 
-@Test void theTwoStoragesRefuseEachOthersDirectories() throws IOException {
-Disk single = disk.directory("single");
-Disk shared = disk.directory("shared");
-try (FileStorage storage = FileStorage.on(single)) { storage.open(TestHost.HOST, TestHost.MEMBERS); }
-new TestHost(shared).close();
-operations.clear();
+    @Test
+    void theTwoStoragesRefuseEachOthersDirectories() throws IOException {
+        Disk single = disk.directory("single");
+        Disk shared = disk.directory("shared");
+        try (FileStorage storage = FileStorage.on(single)) {
+            storage.open(TestHost.HOST, TestHost.MEMBERS);
+        }
+        new TestHost(shared).close();
+        operations.clear();
 
-assertThatThrownBy(() -> new TestHost(single)).hasMessageContaining("open it with FileStorage");
-assertThatThrownBy(() -> FileStorage.on(shared).open(TestHost.HOST, TestHost.MEMBERS)).hasMessageContaining("open it with SharedFileStorage");
-assertThat(operations).containsOnly(Operation.READ);
-for (Disk store : List.of(single, shared)) {
-store.delete("identity");
-assertThatThrownBy(() -> new TestHost(store)).isInstanceOf(CorruptionException.class);
-assertThatThrownBy(() -> FileStorage.on(store).open(TestHost.HOST, TestHost.MEMBERS)).isInstanceOf(CorruptionException.class);
-}
-}
+        assertThatThrownBy(() -> new TestHost(single)).hasMessageContaining("open it with FileStorage");
+        assertThatThrownBy(() -> FileStorage.on(shared).open(TestHost.HOST, TestHost.MEMBERS))
+                .hasMessageContaining("open it with SharedFileStorage");
+        assertThat(operations).containsOnly(Operation.READ);
+        for (Disk store : List.of(single, shared)) {
+            store.delete("identity");
+            assertThatThrownBy(() -> new TestHost(store)).isInstanceOf(CorruptionException.class);
+            assertThatThrownBy(() -> FileStorage.on(store).open(TestHost.HOST, TestHost.MEMBERS))
+                    .isInstanceOf(CorruptionException.class);
+        }
+    }
 }

@@ -28,49 +28,83 @@ import java.util.function.Consumer;
 /** An open shared store with small segments, and the steps that its tests have in common. */
 final class TestHost implements AutoCloseable {
 
-static final int SEGMENT_BYTES = 4096;
-static final NodeIdentity HOST = new NodeIdentity("shop", NodeId.of(1), 99);
-static final Membership MEMBERS = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
+    static final int SEGMENT_BYTES = 4096;
+    static final NodeIdentity HOST = new NodeIdentity("shop", NodeId.of(1), 99);
+    static final Membership MEMBERS = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
 
-final SharedFileStorage storage;
-private final Map<Integer, Storage> views = new ConcurrentHashMap<>();
+    final SharedFileStorage storage;
+    private final Map<Integer, Storage> views = new ConcurrentHashMap<>();
 
-TestHost(Disk disk) { this(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES)); }
+    TestHost(Disk disk) {
+        this(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES));
+    }
 
-TestHost(SharedFileStorage.Builder builder) { storage = builder.build(); storage.open(HOST); }
+    TestHost(SharedFileStorage.Builder builder) {
+        storage = builder.build();
+        storage.open(HOST);
+    }
 
-static HardState vote(long term) { return new HardState(term, Optional.of(NodeId.of(2))); }
+    static HardState vote(long term) {
+        return new HardState(term, Optional.of(NodeId.of(2)));
+    }
 
-static EntryRun run(long first, long term, int count) {
-byte[] payload = new byte[150];
-new Random(first * 1000 + term).nextBytes(payload);
-return EntryRun.of(first, term, EntryKind.COMMAND, Collections.nCopies(count, payload));
-}
+    static EntryRun run(long first, long term, int count) {
+        byte[] payload = new byte[150];
+        new Random(first * 1000 + term).nextBytes(payload);
+        return EntryRun.of(first, term, EntryKind.COMMAND, Collections.nCopies(count, payload));
+    }
 
-StoredState open(int id) { return open(id, view -> {}); }
+    StoredState open(int id) {
+        return open(id, view -> {});
+    }
 
-/** Opens or reopens a group, whose store id is its id. */
-StoredState open(int id, Consumer<Storage> beforeOpen) {
-Optional.ofNullable(views.get(id)).ifPresent(Storage::close);
-Storage view = storage.group(id);
-views.put(id, view);
-beforeOpen.accept(view);
-return view.open(new NodeIdentity("shop." + id, HOST.node(), id), MEMBERS);
-}
+    /** Opens or reopens a group, whose store id is its id. */
+    StoredState open(int id, Consumer<Storage> beforeOpen) {
+        Optional.ofNullable(views.get(id)).ifPresent(Storage::close);
+        Storage view = storage.group(id);
+        views.put(id, view);
+        beforeOpen.accept(view);
+        return view.open(new NodeIdentity("shop." + id, HOST.node(), id), MEMBERS);
+    }
 
-Storage group(int id) { if (!views.containsKey(id)) { open(id); } return views.get(id); }
+    Storage group(int id) {
+        if (!views.containsKey(id)) {
+            open(id);
+        }
+        return views.get(id);
+    }
 
-List<EntryRun> runs(int id, long from) { return group(id).read(from, Long.MAX_VALUE, Integer.MAX_VALUE); }
+    List<EntryRun> runs(int id, long from) {
+        return group(id).read(from, Long.MAX_VALUE, Integer.MAX_VALUE);
+    }
 
-SnapshotInfo snapshot(int id, LogPosition last, int bytes) {
-try (SnapshotSink sink = group(id).beginSnapshot(last, 0, MEMBERS)) { sink.write(ByteBuffer.allocate(bytes)); return sink.commit(); }
-}
+    SnapshotInfo snapshot(int id, LogPosition last, int bytes) {
+        try (SnapshotSink sink = group(id).beginSnapshot(last, 0, MEMBERS)) {
+            sink.write(ByteBuffer.allocate(bytes));
+            return sink.commit();
+        }
+    }
 
-void compact(int id, long index, long term) { snapshot(id, new LogPosition(index, term), 10); group(id).compact(index); }
+    void compact(int id, long index, long term) {
+        snapshot(id, new LogPosition(index, term), 10);
+        group(id).compact(index);
+    }
 
-void collect() { for (int step = 0; storage.collect(); step++) { assertThat(step).as("collection steps").isLessThan(1000); } }
+    void collect() {
+        for (int step = 0; storage.collect(); step++) {
+            assertThat(step).as("collection steps").isLessThan(1000);
+        }
+    }
 
-void scrub() { for (int step = 0; step < 50; step++) { storage.scrub(); collect(); } }
+    void scrub() {
+        for (int step = 0; step < 50; step++) {
+            storage.scrub();
+            collect();
+        }
+    }
 
-@Override public void close() { storage.close(); }
+    @Override
+    public void close() {
+        storage.close();
+    }
 }
