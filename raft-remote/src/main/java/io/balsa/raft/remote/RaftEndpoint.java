@@ -4,10 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.remote.admin.AddressBook;
 import io.balsa.raft.remote.admin.AdminApi;
 import io.balsa.raft.remote.admin.HealthApi;
+import io.balsa.raft.remote.host.HostAdmin;
+import io.balsa.raft.remote.host.HostGroups;
+import io.balsa.raft.remote.host.HostProbes;
+import io.balsa.raft.remote.host.HostReports;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Exchange;
 import io.balsa.raft.remote.http.JdkExchange;
@@ -46,7 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a node to {@link RaftClient}s and operators over HTTP, and announces its address to the other members. Give
+ * Serves a node or a host to {@link RaftClient}s and operators over HTTP, and announces its address to the other members. Give
  * every node one. It may start before or after its node, and does not own it. Thread-safe.
  *
  * <pre>{@code
@@ -93,6 +98,13 @@ public final class RaftEndpoint implements AutoCloseable {
         return new Builder(Groups.of(Objects.requireNonNull(node, "node")));
     }
 
+    /** A builder for an endpoint that serves all groups of this host, including those created later. */
+    public static Builder builder(RaftHost host) {
+        Builder builder = new Builder(new HostGroups(Objects.requireNonNull(host, "host")));
+        builder.host = Optional.of(host);
+        return builder;
+    }
+
     /** The advertised base URL, without a trailing slash. */
     public URI uri() {
         return uri;
@@ -133,6 +145,7 @@ public final class RaftEndpoint implements AutoCloseable {
 
         private final Groups groups;
         private final List<Route> extraRoutes = new ArrayList<>();
+        private Optional<RaftHost> host = Optional.empty();
         private Optional<URI> listen = Optional.empty();
         private Optional<String> advertised = Optional.empty();
         private Optional<SSLContext> tls = Optional.empty();
@@ -296,6 +309,7 @@ public final class RaftEndpoint implements AutoCloseable {
             List<Route> routes = new ArrayList<>();
             routes.add(BatchRoute.of(new Dispatcher(groups, queries, limits), limits));
             routes.add(new Route("GET", "/groups", AdminApi.INSPECT, 0, this::listGroups, Route.Scope.ANY_GROUPS));
+            host.ifPresent(served -> routes.addAll(hostRoutes(served, live)));
             routes.addAll(new HealthApi(groups::node, addressBook(), links).routes());
             if (admin) {
                 routes.addAll(new AdminApi(groups::node, addressBook(), backupDirectory).routes());
@@ -314,6 +328,19 @@ public final class RaftEndpoint implements AutoCloseable {
                 }
             }
             return new Router(routes, effectiveAccess(), limits);
+        }
+
+        /** These precede the routes of one group, some of which have the same paths. */
+        private List<Route> hostRoutes(RaftHost served, LiveApi live) {
+            List<Route> routes = new ArrayList<>(new HostProbes(served).routes());
+            routes.addAll(new HostReports(served, links).routes());
+            if (admin) {
+                routes.addAll(new HostAdmin(served).routes());
+            }
+            if (livePage) {
+                routes.add(live.overview());
+            }
+            return routes;
         }
 
         private Response listGroups(Request request) {

@@ -15,6 +15,8 @@ public final class RequestRejectedException extends RuntimeException {
         FORBIDDEN,
         /** No known endpoint has the group. */
         UNKNOWN_GROUP,
+        /** No known endpoint has the group, and at least one has deleted its replica. */
+        DELETED_GROUP,
         /** The server belongs to another cluster, or does not speak this protocol. */
         WRONG_SERVER,
         /** The query threw an exception, or the service has no query handler. */

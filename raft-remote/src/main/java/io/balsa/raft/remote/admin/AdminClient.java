@@ -67,6 +67,33 @@ public final class AdminClient {
         return http;
     }
 
+    /** A client for another group, with the same servers, credentials and connections. */
+    public AdminClient group(int id) {
+        return new AdminClient(http, checkGroup(id), OptionalLong.empty());
+    }
+
+    private static int checkGroup(int id) {
+        if (id < 0) {
+            throw new IllegalArgumentException("the group must not be negative: " + id);
+        }
+        return id;
+    }
+
+    /** A client for the multi-group host at this client address. */
+    public HostClient host(URI server) {
+        return new HostClient(http, ServerUrls.parse(server.toString()));
+    }
+
+    /**
+     * Searches the servers and their peers for hosts with a replica of this group.
+     *
+     * @return their client addresses; empty if no multi-group host responds
+     * @throws HttpCallException with status 404 if hosts respond but none has a replica, or 410 if it was deleted
+     */
+    public List<URI> findHosts() {
+        return new ReplicaSearch(http, group).run();
+    }
+
     /** A server's role, term, log positions and performance. */
     public JsonNode status(URI server) {
         return ask(server, "GET", "/stats");
@@ -213,9 +240,12 @@ public final class AdminClient {
 
     private JsonNode askLeader(String method, String path, Map<String, ?> body) {
         byte[] json = body.isEmpty() ? new byte[0] : StrictJson.write(body);
-        return http.sendLongRunning(method, inGroup(path), json)
-                .requireSuccess()
-                .json();
+        HttpAnswer answer = http.sendLongRunning(method, inGroup(path), json);
+        List<URI> hosts = answer.status() == 404 || answer.status() == 410 ? findHosts() : List.of();
+        if (!hosts.isEmpty()) {
+            answer = http.withServers(hosts).sendLongRunning(method, inGroup(path), json);
+        }
+        return answer.requireSuccess().json();
     }
 
     private JsonNode ask(URI server, String method, String path) {
@@ -248,10 +278,7 @@ public final class AdminClient {
 
         /** The Raft group; 0 by default. */
         public Builder group(int id) {
-            if (id < 0) {
-                throw new IllegalArgumentException("the group must not be negative: " + id);
-            }
-            group = id;
+            group = checkGroup(id);
             return this;
         }
 

@@ -80,6 +80,28 @@ public final class ClusterHttpClient {
         this.http = builder.build();
     }
 
+    private ClusterHttpClient(ClusterHttpClient original, List<URI> cluster, Duration timeout) {
+        this.cluster = cluster;
+        this.timeout = timeout;
+        this.token = original.token;
+        this.plaintext = original.plaintext;
+        this.preferred = cluster.get(0);
+        this.http = original.http;
+    }
+
+    List<URI> servers() {
+        return cluster;
+    }
+
+    ClusterHttpClient withServers(List<URI> servers) {
+        return new ClusterHttpClient(this, servers, timeout);
+    }
+
+    /** For discovery, which one hung server must not hold up for minutes. */
+    ClusterHttpClient withShortTimeout() {
+        return new ClusterHttpClient(this, cluster, timeout.compareTo(ATTEMPT_TIMEOUT) < 0 ? timeout : ATTEMPT_TIMEOUT);
+    }
+
     /** Asks this server first the next time, instead of the one that answered last. */
     public void beginWith(URI server) {
         preferred = server;
@@ -102,8 +124,12 @@ public final class ClusterHttpClient {
 
     /** Sends a request without a body to one server, once. */
     public HttpAnswer sendTo(URI server, String method, String path) {
+        return sendTo(server, method, path, new byte[0]);
+    }
+
+    HttpAnswer sendTo(URI server, String method, String path, byte[] body) {
         try {
-            return answerOf(server, exchange(server, method, path, new byte[0], timeout));
+            return answerOf(server, exchange(server, method, path, body, timeout));
         } catch (ConnectException | HttpConnectTimeoutException e) {
             throw new HttpCallException(Outcome.NOT_APPLIED, server + " does not answer: it cannot be reached");
         } catch (SSLHandshakeException e) {

@@ -10,7 +10,6 @@ import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.transport.http.LinkStatus;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -83,26 +82,9 @@ public final class HealthApi {
         json.put("commitIndex", status.commitIndex());
         json.put("appliedIndex", status.appliedIndex());
         json.put("lastIndex", status.lastIndex());
-        List<Map<String, Object>> problems = new ArrayList<>();
-        health.problems()
-                .forEach(
-                        problem -> problems.add(Map.of("kind", problem.kind().name(), "sentence", problem.sentence())));
-        json.put("problems", problems);
+        json.put("problems", StatusJson.problems(health));
         json.put("members", AdminJson.memberList(node.members(), status.membership(), addresses::clientAddress));
-        json.put("links", links.get().stream().map(HealthApi::describe).toList());
+        json.put("links", links.get().stream().map(StatusJson::link).toList());
         return Reply.json(200, json);
-    }
-
-    private static Map<String, @Nullable Object> describe(LinkStatus link) {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>();
-        json.put("peer", link.peer().value());
-        json.put("state", link.state().name().toLowerCase(Locale.ROOT));
-        json.put("problem", link.problem().orElse(null));
-        json.put(
-                "roundTripMillis",
-                link.roundTrip().map(time -> time.toNanos() / 1e6).orElse(null));
-        json.put("queuedBytes", link.queuedBytes());
-        json.put("dropped", link.dropped().total());
-        return json;
     }
 }

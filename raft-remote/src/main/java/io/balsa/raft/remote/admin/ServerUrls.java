@@ -5,10 +5,11 @@ import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Lists;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the addresses that operators type. Every method throws IllegalArgumentException for an unusable one. */
+/** Parses the addresses that operators type. Unless stated otherwise, a method throws IllegalArgumentException for an unusable one. */
 public final class ServerUrls {
 
     private static final Pattern WITH_PATH = Pattern.compile("((?:\\w+://)?[^/]+)((?:/[\\w.~-]+)+)/?");
@@ -26,6 +27,17 @@ public final class ServerUrls {
     /** Parses a list of {@linkplain #parse client addresses}. */
     public static List<URI> parseList(String text) {
         return Lists.parse(text).stream().map(ServerUrls::parse).toList();
+    }
+
+    /** A client address that a server has named; empty if it is unusable or leads from HTTPS to HTTP. */
+    public static Optional<URI> discovered(String text, URI namedBy) {
+        try {
+            return Optional.of(parse(text))
+                    .filter(address -> address.getScheme().equals("https")
+                            || namedBy.getScheme().equals("http"));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Parses an address of the HTTP transport, which needs an explicit port. */

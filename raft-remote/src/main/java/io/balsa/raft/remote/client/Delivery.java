@@ -140,13 +140,14 @@ final class Delivery {
             case BUSY -> backOff(operation);
             case TOO_LARGE -> failTooLarge(operation);
             case UNKNOWN_GROUP -> onRejected(link, operation, Reason.UNKNOWN_GROUP);
+            case DELETED_GROUP -> onRejected(link, operation, Reason.DELETED_GROUP);
             case FORBIDDEN -> fail(operation, new RequestRejectedException(Reason.FORBIDDEN, problem));
             case INVALID ->
                 fail(operation, new ProposalRefusedException(ProposalRefusedException.Reason.INVALID, problem));
             case QUERY_FAILED -> fail(operation, new RequestRejectedException(Reason.QUERY_FAILED, problem));
             default -> onUnknown(operation);
         }
-        if (reply.status() != Reply.Status.UNKNOWN_GROUP) {
+        if (reply.status() != Reply.Status.UNKNOWN_GROUP && reply.status() != Reply.Status.DELETED_GROUP) {
             operation.rejection = null; // this endpoint serves the group, so another's rejection explains no timeout
         }
     }
@@ -190,7 +191,10 @@ final class Delivery {
         Set<URI> rejectedBy = new HashSet<>(operation.rejectedBy);
         boolean isNew = rejectedBy.add(link.address);
         operation.rejectedBy = rejectedBy;
-        RequestRejectedException rejection = new RequestRejectedException(reason, operation.lastProblem);
+        RequestRejectedException rejection = operation.rejection;
+        if (rejection == null || reason != Reason.UNKNOWN_GROUP || rejection.reason() != Reason.DELETED_GROUP) {
+            rejection = new RequestRejectedException(reason, operation.lastProblem);
+        }
         operation.rejection = rejection;
         if (directory.isCoveredBy(rejectedBy)) {
             fail(operation, rejection);

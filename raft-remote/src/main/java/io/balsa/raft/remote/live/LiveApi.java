@@ -7,6 +7,7 @@ import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Route;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +35,7 @@ public final class LiveApi implements AutoCloseable {
     public List<Route> routes() {
         return List.of(
                 Route.of("GET", "/ui", Set.of(), LiveApi::addSlash),
-                Route.of("GET", ServerPage.PATH, AdminApi.INSPECT, request -> LivePage.file("")),
+                Route.of("GET", ServerPage.PATH, AdminApi.INSPECT, this::groupPage),
                 Route.of("GET", ServerPage.PATH + "stream", AdminApi.INSPECT, request -> stream(request.group())),
                 Route.of(
                         "GET",
@@ -43,8 +44,26 @@ public final class LiveApi implements AutoCloseable {
                         request -> LivePage.file(request.path().substring(ServerPage.PATH.length()))));
     }
 
+    /** For a multi-group host: mounted before {@link #routes}, it shows an overview unless the request names a group. */
+    public Route overview() {
+        return new Route(
+                "GET",
+                ServerPage.PATH,
+                AdminApi.INSPECT,
+                0,
+                request -> request.parameter("group").isPresent() ? groupPage(request) : LivePage.file("host.html"),
+                Route.Scope.ANY_GROUPS);
+    }
+
+    private Response groupPage(Request request) throws IOException {
+        request.caller().require(AdminApi.INSPECT, request.group());
+        var unused = nodes.apply(request.group()); // the page of a missing group would reconnect forever
+        return LivePage.file("");
+    }
+
     private static Response addSlash(Request request) {
-        return Response.error(307, "the page is at ui/").with("Location", "ui/?group=" + request.group());
+        String query = request.parameter("group").isPresent() ? "?group=" + request.group() : "";
+        return Response.error(307, "the page is at ui/").with("Location", "ui/" + query);
     }
 
     private synchronized Response stream(int group) {

@@ -9,9 +9,9 @@ import io.balsa.raft.remote.http.JdkExchange;
 import io.balsa.raft.remote.http.Response;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,16 +29,18 @@ public final class LivePage implements HttpHandler {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
                     + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private static final Map<String, String> FILES = Map.of(
-            "index.html", "text/html; charset=utf-8",
-            "style.css", "text/css; charset=utf-8",
-            "icon.svg", "image/svg+xml",
-            "page.js", "text/javascript; charset=utf-8",
-            "cluster.js", "text/javascript; charset=utf-8",
-            "diagram.js", "text/javascript; charset=utf-8",
-            "logs.js", "text/javascript; charset=utf-8",
-            "charts.js", "text/javascript; charset=utf-8",
-            "events.js", "text/javascript; charset=utf-8");
+    private static final Set<String> FILES = Set.of(
+            "index.html",
+            "host.html",
+            "style.css",
+            "icon.svg",
+            "page.js",
+            "host.js",
+            "cluster.js",
+            "diagram.js",
+            "logs.js",
+            "charts.js",
+            "events.js");
 
     private final JsonMapper mapper = new JsonMapper();
     private final LiveStream stream;
@@ -99,10 +101,15 @@ public final class LivePage implements HttpHandler {
 
     static Response file(String requested) throws IOException {
         String name = requested.isEmpty() ? "index.html" : requested;
-        String type = FILES.get(name);
-        if (type == null) {
+        if (!FILES.contains(name)) {
             return Response.error(404, "there is no such page");
         }
+        String type = switch (name.substring(name.indexOf('.'))) {
+            case ".html" -> "text/html; charset=utf-8";
+            case ".css" -> "text/css; charset=utf-8";
+            case ".svg" -> "image/svg+xml";
+            default -> "text/javascript; charset=utf-8";
+        };
         try (InputStream file = Objects.requireNonNull(LivePage.class.getResourceAsStream(name), name)) {
             return Response.of(200, type, file.readAllBytes())
                     .with("Content-Security-Policy", POLICY)

@@ -37,7 +37,8 @@ public record Reply(int item, Status status, byte[] payload) {
         UNKNOWN_GROUP,
         FORBIDDEN,
         INVALID,
-        QUERY_FAILED
+        QUERY_FAILED,
+        DELETED_GROUP
     }
 
     public static Reply of(int item, Status status, String text) {

@@ -66,23 +66,31 @@ public final class Dispatcher {
     }
 
     private void submit(RunningBatch running, int index, Item item, Caller caller) {
-        Optional<RaftNode> node = groups.find(item.group());
         if (!caller.may(item.isRead() ? Right.READ : Right.WRITE, item.group())) {
             running.add(Reply.of(
                     index,
                     Status.FORBIDDEN,
                     "'" + caller.name() + "' lacks the " + (item.isRead() ? "read" : "write") + " right for group "
                             + item.group()));
-        } else if (node.isEmpty()) {
-            running.add(Reply.of(
-                    index, Status.UNKNOWN_GROUP, "node " + groups.self().value() + " has no group " + item.group()));
-        } else {
-            switch (item.kind()) {
-                case SESSION -> propose(running, index, item, node.get());
-                case LINEARIZABLE_READ -> read(running, index, item, node.get(), ReadPolicy.LINEARIZABLE);
-                case LEASE_READ -> read(running, index, item, node.get(), ReadPolicy.LEASE);
-                case LOCAL_READ -> read(running, index, item, node.get(), ReadPolicy.LOCAL);
-            }
+            return;
+        }
+        RaftNode node;
+        try {
+            node = groups.node(item.group());
+        } catch (HttpProblem absence) {
+            Status status = switch (absence.status()) {
+                case 404 -> Status.UNKNOWN_GROUP;
+                case 410 -> Status.DELETED_GROUP;
+                default -> Status.UNAVAILABLE;
+            };
+            running.add(Reply.of(index, status, message(absence)));
+            return;
+        }
+        switch (item.kind()) {
+            case SESSION -> propose(running, index, item, node);
+            case LINEARIZABLE_READ -> read(running, index, item, node, ReadPolicy.LINEARIZABLE);
+            case LEASE_READ -> read(running, index, item, node, ReadPolicy.LEASE);
+            case LOCAL_READ -> read(running, index, item, node, ReadPolicy.LOCAL);
         }
     }
 

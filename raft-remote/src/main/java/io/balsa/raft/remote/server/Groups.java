@@ -22,7 +22,7 @@ public interface Groups {
     /** Shared by all groups. */
     ClientAddresses clientAddresses();
 
-    /** Like {@link #find}, but throws an {@link HttpProblem} with status 404 for an unknown group. */
+    /** Like {@link #find}, but throws an {@link HttpProblem} with status 404 (unknown), 410 (deleted) or 503 (not running). */
     default RaftNode node(int group) {
         return find(group).orElseThrow(() -> new HttpProblem(404, "node " + self().value() + " has no group " + group));
     }

@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.text.Numbers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -148,6 +149,15 @@ public final class AdminJson {
                 StrictJson.text(body, "address"),
                 voter == null || voter.booleanValue(),
                 StrictJson.number(body, "replace"));
+    }
+
+    /** Reads {@code ID=ADDRESS}. */
+    public static Member readMember(String text) {
+        String[] parts = text.split("=", 2);
+        if (parts.length != 2) {
+            throw new IllegalArgumentException("a member must be ID=ADDRESS, not '" + text + "'");
+        }
+        return Member.of(Numbers.parseLong(parts[0].strip()), parts[1].strip());
     }
 
     /** Reads a member's new peer address. */

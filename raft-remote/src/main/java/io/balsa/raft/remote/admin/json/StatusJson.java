@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.admin.json;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Member;
@@ -8,6 +9,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.metrics.Latencies;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.transport.http.LinkStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code GET /stats}. */
+/** The body of {@code GET /stats}, and parts of the health reports. */
 public final class StatusJson {
 
     private StatusJson() {}
@@ -45,6 +47,27 @@ public final class StatusJson {
         json.put("configuration", configuration(status));
         json.put("members", AdminJson.memberList(node.members(), status.membership(), clientAddresses));
         json.put("performance", performance(node.metrics()));
+        return json;
+    }
+
+    /** The {@code problems} array. */
+    public static List<Map<String, String>> problems(RaftHealth health) {
+        return health.problems().stream()
+                .map(problem -> Map.of("kind", problem.kind().name(), "sentence", problem.sentence()))
+                .toList();
+    }
+
+    /** The state of a peer connection. */
+    public static Map<String, @Nullable Object> link(LinkStatus link) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("peer", link.peer().value());
+        json.put("state", link.state().name().toLowerCase(Locale.ROOT));
+        json.put("problem", link.problem().orElse(null));
+        json.put(
+                "roundTripMillis",
+                link.roundTrip().map(time -> time.toNanos() / 1e6).orElse(null));
+        json.put("queuedBytes", link.queuedBytes());
+        json.put("dropped", link.dropped().total());
         return json;
     }
 

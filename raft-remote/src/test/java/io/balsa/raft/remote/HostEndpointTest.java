@@ -1,0 +1,172 @@
+package io.balsa.raft.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.storage.MemoryHostStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The routes of a host that runs groups 0 and 7 and has deleted group 8. The tenant may use only group 7. */
+@Timeout(30)
+class HostEndpointTest {
+
+    private static final String SUFFIX = "-0123456789abcdef";
+    private static final List<Member> VOTERS = List.of(Member.of(1, "one"));
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private static LocalNetwork network;
+    private static RaftHost host;
+    private static RaftEndpoint endpoint;
+
+    @BeforeAll
+    static void start() {
+        network = new LocalNetwork(1);
+        host = newHost(1);
+        host.start();
+        List.of(0, 7, 8).forEach(group -> host.create(group, VOTERS).join());
+        host.destroy(8).join();
+        AccessControl.Builder access = AccessControl.builder()
+                .token("tenant", "tenant" + SUFFIX, Set.of(Right.values()))
+                .authorize((caller, right, group) -> !caller.equals("tenant") || group == 7);
+        List.of("read", "write", "admin").forEach(name -> access.token(name, name + SUFFIX, Right.parse(name)));
+        endpoint = RaftEndpoint.builder(host)
+                .access(access.build())
+                .admin()
+                .livePage()
+                .start();
+        await().until(() -> host.status().leaders() == 2);
+    }
+
+    private static RaftHost newHost(long id) {
+        return RaftHost.builder()
+                .cluster("shop")
+                .id(id)
+                .storage(new MemoryHostStorage())
+                .transport(network.transport())
+                .stateMachines(group -> command -> new byte[0])
+                .build();
+    }
+
+    @AfterAll
+    static void stop() {
+        endpoint.close();
+        host.close();
+        network.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET /health/live, 200, none wrong write read tenant admin",
+        "GET /health/ready, 200, none wrong write read tenant admin",
+        "GET /ui/host.js, 200, none wrong write read tenant admin",
+        "GET /ui/, 200, read tenant admin",
+        "GET /ui/?group=0, 200, read admin",
+        "GET /host, 200, read admin",
+        "GET /host?group=7, 200, read admin",
+        "GET /host/groups, 200, read tenant admin",
+        "GET /host/group?group=0, 200, read admin",
+        "GET /host/group?group=7, 200, read tenant admin",
+        "POST /admin/group/create?group=9, 400, admin",
+        "POST /admin/group/join?group=9, 400, admin",
+        "POST /admin/group/restart?group=9, 404, admin",
+        "POST /admin/group/delete?group=7, 409, tenant admin",
+        "POST /admin/group/destroy?group=8, 410, admin",
+        "POST /admin/host/balance, 200, admin",
+        "POST /admin/host/drain, 200, admin",
+        "POST /admin/host/drain?group=7, 400, admin",
+        "POST /admin/host/undrain, 200, admin",
+        "POST /admin/host/replace, 400, admin"
+    })
+    void eachRouteNeedsItsRight(String operation, int status, String allowed) throws Exception {
+        for (String caller : List.of("none", "wrong", "write", "read", "tenant", "admin")) {
+            int refusal = Set.of("none", "wrong").contains(caller) ? 401 : 403;
+            assertThat(send(endpoint, caller, operation))
+                    .as(caller)
+                    .startsWith((allowed.contains(caller) ? status : refusal) + " ");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/stats", "/health", "/health/ready", "/admin/members", "/ui/", "/ui/stream"})
+    void tellsUnknownFromDeleted(String path) throws Exception {
+        assertThat(send(endpoint, "read", "GET " + path + "?group=9"))
+                .startsWith("404")
+                .contains("group 9 has no replica");
+        assertThat(send(endpoint, "read", "GET " + path + "?group=8"))
+                .startsWith("410")
+                .contains("group 8 was deleted");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POST /admin/group/destroy, 400, name the group",
+        "POST /admin/group/destroy?group=7&host=2, 400, no parameter",
+        "POST /admin/group/destroy?group=7 {\"host\":2}, 400, unknown field",
+        "POST /admin/group/create?group=7 {\"members\":\"1=one\"}, 409, already has a replica",
+        "POST /admin/group/create?group=8 {\"members\":\"1=one\"}, 410, was deleted",
+        "POST /admin/group/create?group=9 {\"members\":\"1\"}, 400, ID=ADDRESS",
+        "POST /admin/group/create?group=9 {\"members\":\"2=two\"}, 400, must be among",
+        "POST /admin/group/create?group=9 {\"members\":\"1=two\"}, 400, has the address one",
+        "GET /host/groups?limit=1001, 400, from 1 to 1000",
+        "GET /host/groups?only=some, 400, only must be"
+    })
+    void refusesBadInput(String operation, String status, String message) throws Exception {
+        assertThat(send(endpoint, "admin", operation)).startsWith(status).contains(message);
+        assertThat(host.groups()).containsExactly(0, 7);
+    }
+
+    @Test
+    void listsOnePageOfPermittedGroups() throws Exception {
+        assertThat(send(endpoint, "read", "GET /host/groups?limit=1")).contains("\"group\":0", "\"next\":7");
+        assertThat(send(endpoint, "tenant", "GET /host/groups?limit=1")).contains("\"group\":7", "\"next\":null");
+    }
+
+    @Test
+    void clientsWaitForAHostThatIsNotStarted() throws Exception {
+        try (RaftHost idle = newHost(2);
+                RaftEndpoint plain = RaftEndpoint.builder(idle).start();
+                RaftClient client = RaftClient.builder()
+                        .cluster("shop")
+                        .seeds(plain.uri().toString())
+                        .timeout(Duration.ofMillis(500))
+                        .build()) {
+            assertThat(send(plain, "none", "GET /health/live")).startsWith("503");
+            assertThat(send(plain, "none", "POST /admin/host/drain")).contains("not enabled");
+            assertThatThrownBy(client.group(7).read(ReadPolicy.LOCAL, new byte[1])::join)
+                    .hasCauseInstanceOf(ProposalRefusedException.class);
+        }
+    }
+
+    /** Sends a method, a path and an optional body. Returns the status and the response body. */
+    private static String send(RaftEndpoint target, String caller, String operation) throws Exception {
+        String[] words = (operation + " ").split(" ", 3);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target.uri() + words[1]))
+                .method(words[0], HttpRequest.BodyPublishers.ofString(words[2]));
+        if (!caller.equals("none")) {
+            request.header("Authorization", "Bearer " + caller + SUFFIX);
+        }
+        HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
+    }
+}
