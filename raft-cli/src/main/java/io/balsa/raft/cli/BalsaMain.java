@@ -8,6 +8,8 @@ import io.balsa.raft.cli.common.CompletionCommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.doctor.DoctorCommand;
 import io.balsa.raft.cli.doctor.EventsCommand;
+import io.balsa.raft.cli.host.GroupCommands;
+import io.balsa.raft.cli.host.HostCommands;
 import io.balsa.raft.cli.store.ForceMembershipCommand;
 import io.balsa.raft.cli.store.LogCommand;
 import io.balsa.raft.cli.store.RestoreCommand;
@@ -50,6 +52,8 @@ import picocli.CommandLine.Spec;
             AdminCommands.Upgrade.class,
             AdminCommands.Snapshot.class,
             AdminCommands.Backup.class,
+            GroupCommands.class,
+            HostCommands.class,
             RestoreCommand.class,
             LogCommand.class,
             ForceMembershipCommand.class,

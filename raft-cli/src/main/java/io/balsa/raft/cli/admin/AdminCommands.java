@@ -256,7 +256,9 @@ public final class AdminCommands {
             try {
                 return printLevels(request.get());
             } catch (HttpCallException e) {
-                if (e.status() == 404 && options.group() == 0) {
+                if (e.status() == 404
+                        && options.group() == 0
+                        && options.client().findHosts().isEmpty()) {
                     throw new CommandFailure(
                             ExitCode.FAILED,
                             "the server that answered has no feature levels; upgrade it, or enable its admin API");

@@ -23,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 public final class StatusCommand implements Callable<Integer> {
 
     private static final String FORMAT = "%-28s %4s  %-13s %6s %7s %9s %9s %9s %9s";
+    private static final String HOST_FORMAT = "%-28s %4s  %-9s %7s %8s %10s %11s %8s";
 
     @Mixin
     private final ClusterOptions options = new ClusterOptions();
@@ -36,11 +37,18 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Survey.Response> responses = options.survey(AdminClient::status).responses();
+        List<Survey.Response> responses =
+                options.surveyHosts(AdminClient::status).responses();
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             out.println(
                     StrictJson.line(responses.stream().map(StatusCommand::json).toList()));
+        } else if (responses.stream()
+                .flatMap(response -> response.report().stream())
+                .anyMatch(Survey::isOfHost)) {
+            out.println(String.format(
+                    HOST_FORMAT, "host", "id", "state", "groups", "leaders", "quiescent", "leaderless", "stopped"));
+            responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
         } else {
             out.println(String.format(
                     FORMAT, "server", "id", "role", "term", "leader", "committed", "applied", "last", "snapshot"));
@@ -63,6 +71,9 @@ public final class StatusCommand implements Callable<Integer> {
             return String.format("%-28s  @|red does not answer|@: %s", server, reason);
         }
         JsonNode stats = response.report().get();
+        if (Survey.isOfHost(stats)) {
+            return hostLine(server, stats);
+        }
         String line = String.format(
                 FORMAT,
                 server,
@@ -75,5 +86,20 @@ public final class StatusCommand implements Callable<Integer> {
                 stats.path("lastIndex").asString(),
                 stats.path("snapshotIndex").asString());
         return stats.path("role").asString().equals("leader") ? "@|green " + line + "|@" : line;
+    }
+
+    private static String hostLine(URI server, JsonNode host) {
+        JsonNode totals = host.path("totals");
+        String running = totals.path("draining").asBoolean(false) ? "draining" : "running";
+        return String.format(
+                HOST_FORMAT,
+                server,
+                host.path("id"),
+                host.path("live").asBoolean(false) ? running : "stopped",
+                totals.path("groups"),
+                totals.path("leaders"),
+                totals.path("quiescent"),
+                totals.path("leaderless"),
+                totals.path("stopped"));
     }
 }

@@ -1,10 +1,15 @@
 package io.balsa.raft.cli.common;
 
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -35,8 +40,10 @@ public final class ClusterOptions {
     @Option(
             names = "--group",
             paramLabel = "N",
-            description = "The Raft group, on servers that host several (default: 0).")
-    private int group;
+            description = "The Raft group, on servers that host several (default: 0; for status and doctor, all).")
+    private @Nullable Integer group;
+
+    private final Map<Duration, AdminClient> clients = new HashMap<>();
 
     @Mixin
     private final CredentialOptions credentials = new CredentialOptions();
@@ -54,7 +61,11 @@ public final class ClusterOptions {
     }
 
     public int group() {
-        return group;
+        return group == null ? 0 : group;
+    }
+
+    public boolean namesGroup() {
+        return group != null;
     }
 
     /** Asks each server. A {@link Survey.Discovering} program also asks the members that {@code --cluster} leaves out. */
@@ -63,9 +74,32 @@ public final class ClusterOptions {
         Survey survey = new Survey(server -> question.apply(client, server));
         servers().forEach(survey::ask);
         if (spec.root().userObject() instanceof Survey.Discovering) {
+            survey.followGroup(client);
             survey.askOtherMembers();
         }
         return survey;
+    }
+
+    /** Like {@link #survey}, but without {@code --group} a multi-group host reports on all its groups. */
+    public Survey surveyHosts(BiFunction<AdminClient, URI, JsonNode> questionForNodes) {
+        if (namesGroup() || !(spec.root().userObject() instanceof Survey.Discovering)) {
+            return survey(questionForNodes);
+        }
+        // A long --timeout is meant for the change that follows, not for a hung host.
+        AdminClient impatient = clientWith(Collections.min(List.of(timeout(DEFAULT_TIMEOUT), DEFAULT_TIMEOUT)));
+        return survey((client, server) ->
+                hostReport(impatient, server).orElseGet(() -> questionForNodes.apply(client, server)));
+    }
+
+    private static Optional<JsonNode> hostReport(AdminClient client, URI server) {
+        try {
+            return Optional.of(client.host(server).status()).filter(Survey::isOfHost);
+        } catch (HttpCallException e) {
+            if (e.status() != 404) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     public AdminClient client() {
@@ -74,10 +108,23 @@ public final class ClusterOptions {
 
     /** A client that tries for as long as the user says, or else for {@code otherwise}. */
     public AdminClient client(Duration otherwise) {
-        Duration limit = timeout == null ? otherwise : timeout;
-        if (limit.isZero()) {
+        return clientWith(timeout(otherwise));
+    }
+
+    private AdminClient clientWith(Duration limit) {
+        return clients.computeIfAbsent(
+                limit,
+                key -> credentials
+                        .builderFor(servers())
+                        .group(group())
+                        .timeout(limit)
+                        .build());
+    }
+
+    public Duration timeout(Duration otherwise) {
+        if (timeout != null && timeout.isZero()) {
             throw new ParameterException(spec.commandLine(), "--timeout must be positive");
         }
-        return credentials.builderFor(servers()).group(group).timeout(limit).build();
+        return timeout == null ? otherwise : timeout;
     }
 }

@@ -1,8 +1,10 @@
 package io.balsa.raft.cli.common;
 
+import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
 import java.net.URI;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ public final class Survey {
 
     private final Function<URI, JsonNode> question;
     private final Map<URI, Response> responses = new LinkedHashMap<>();
+    private final Set<URI> notFound = new HashSet<>();
 
     Survey(Function<URI, JsonNode> question) {
         this.question = question;
@@ -41,6 +44,11 @@ public final class Survey {
                 .toList();
     }
 
+    /** Whether a report covers a multi-group host rather than one replica. */
+    public static boolean isOfHost(JsonNode report) {
+        return report.has("totals");
+    }
+
     /** Refused credentials end the survey: reporting that server as down would mislead. */
     void ask(URI server) {
         try {
@@ -49,7 +57,19 @@ public final class Survey {
             if (e.isAccessDenied()) {
                 throw e;
             }
+            if (e.status() == 404 || e.status() == 410) {
+                notFound.add(server);
+            }
             responses.put(server, new Response(server, Optional.empty(), String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Replaces the hosts that lack the client's group with those that have it. */
+    void followGroup(AdminClient client) {
+        List<URI> hosts = notFound.isEmpty() ? List.of() : client.findHosts();
+        if (!hosts.isEmpty()) {
+            responses.keySet().removeAll(notFound);
+            hosts.forEach(this::ask);
         }
     }
 
@@ -69,18 +89,8 @@ public final class Survey {
         boolean answered =
                 reports().stream().anyMatch(report -> report.path("id").equals(member.path("id")));
         if (!departed && !answered) {
-            addressOf(member)
-                    .filter(address -> address.getScheme().equals("https")
-                            || namedBy.getScheme().equals("http"))
+            ServerUrls.discovered(member.path("clientAddress").asString(""), namedBy)
                     .ifPresent(this::ask);
-        }
-    }
-
-    private static Optional<URI> addressOf(JsonNode member) {
-        try {
-            return Optional.of(ServerUrls.parse(member.path("clientAddress").asString("")));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
         }
     }
 }

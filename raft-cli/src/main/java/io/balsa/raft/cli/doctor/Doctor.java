@@ -65,6 +65,7 @@ public final class Doctor {
     private static final long MANY_ENTRIES = 10_000;
 
     private final Collection<ServerReport> reports;
+    private final List<ServerReport.Host> hosts;
     private final int silent;
     private final Set<Long> voters;
     private final Set<Long> answering;
@@ -72,6 +73,7 @@ public final class Doctor {
     /** From the reports of all servers that answer, and how many were asked and do not. */
     Doctor(Collection<ServerReport> reports, int silent) {
         this.reports = reports;
+        this.hosts = reports.stream().flatMap(report -> report.host().stream()).toList();
         this.silent = silent;
         this.voters = reports.stream()
                 .flatMap(report -> report.voters().stream())
@@ -85,8 +87,8 @@ public final class Doctor {
         }
         return wrongCluster()
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
-                .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, "see its log, then restart it"))
-                .or(this::tooFewVoters)
+                .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
+                .or(hosts.isEmpty() ? this::tooFewVoters : this::groupWithoutQuorum)
                 .or(() ->
                         ownProblem("DISK_FULL", Finding.DISK_FULL, "free disk space; the server resumes automatically"))
                 .or(() -> ownProblem(
@@ -94,9 +96,9 @@ public final class Doctor {
                 .or(() -> ownProblem("DIVERGED", Finding.DIVERGED, "see the log of that server"))
                 .or(this::brokenLinks)
                 .or(() -> ownProblem("BEHIND", Finding.LAGGING, "its state machine is slower than the others"))
-                .or(this::lag)
+                .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))
                 .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
-                .or(this::noLeader)
+                .or(hosts.isEmpty() ? this::noLeader : this::groupWithoutLeader)
                 .or(this::missingServers)
                 .or(this::anyProblem)
                 .or(this::unaskedVoters)
@@ -155,6 +157,39 @@ public final class Doctor {
         return found(
                 Finding.NO_QUORUM,
                 "no quorum: of the voters " + voters + " only " + there + " answer; start " + missing() + unasked());
+    }
+
+    private String restartAdvice() {
+        boolean onlyGroups = !hosts.isEmpty() && hosts.stream().allMatch(ServerReport.Host::live);
+        return "see its log, then " + (onlyGroups ? "use 'group restart'" : "restart it");
+    }
+
+    /** A majority of all hosts means nothing: each group needs a majority of its own voters. */
+    private Optional<Diagnosis> groupWithoutQuorum() {
+        for (ServerReport.Host host : hosts) {
+            for (Map.Entry<List<Long>, Integer> group : host.leaderless().entrySet()) {
+                List<Long> absent = group.getKey().stream()
+                        .filter(id -> !answering.contains(id))
+                        .toList();
+                if (2 * absent.size() >= group.getKey().size()) {
+                    return found(
+                            Finding.NO_QUORUM,
+                            "no quorum for the groups with the voters " + group.getKey() + ", such as group "
+                                    + group.getValue() + "; start " + absent + unasked());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Diagnosis> groupWithoutLeader() {
+        return hosts.stream()
+                .flatMap(host -> host.leaderless().values().stream())
+                .findFirst()
+                .flatMap(group -> found(
+                        Finding.ELECTION,
+                        "a replica of group " + group
+                                + " knows no leader: retry in a few seconds, then see 'group list --problems'"));
     }
 
     private Set<Long> missing() {

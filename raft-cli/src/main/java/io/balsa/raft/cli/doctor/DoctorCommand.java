@@ -62,7 +62,8 @@ public final class DoctorCommand implements Callable<Integer> {
         List<ServerReport> reports = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         Map<String, Object> answers = new LinkedHashMap<>();
-        for (Survey.Response response : options.survey(DoctorCommand::health).responses()) {
+        for (Survey.Response response :
+                options.surveyHosts(DoctorCommand::health).responses()) {
             String server = response.server().toString();
             if (response.report().isPresent()) {
                 reports.add(ServerReport.of(response.report().get()));

@@ -1,7 +1,10 @@
 package io.balsa.raft.cli.doctor;
 
+import io.balsa.raft.cli.common.Survey;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,6 +20,7 @@ import tools.jackson.databind.JsonNode;
  * @param problems what it finds wrong, by kind
  * @param broken why it cannot send to another server, by that one's id
  * @param lags how many entries other servers lack; only a leader knows
+ * @param host present if the report covers all groups of a host
  */
 record ServerReport(
         long id,
@@ -26,7 +30,25 @@ record ServerReport(
         Set<Long> voters,
         Map<String, String> problems,
         Map<Long, String> broken,
-        Map<Long, Long> lags) {
+        Map<Long, Long> lags,
+        Optional<Host> host) {
+
+    /** What only a multi-group host reports: for each set of voters, one of their groups that has no leader. */
+    record Host(boolean live, Map<List<Long>, Integer> leaderless) {
+
+        static Host of(JsonNode json) {
+            Map<List<Long>, Integer> leaderless = new LinkedHashMap<>();
+            for (JsonNode example : json.path("leaderless")) {
+                leaderless.put(
+                        example.path("voters")
+                                .valueStream()
+                                .map(JsonNode::asLong)
+                                .toList(),
+                        example.path("group").asInt());
+            }
+            return new Host(json.path("live").asBoolean(false), leaderless);
+        }
+    }
 
     static ServerReport of(JsonNode json) {
         Set<Long> voters = new HashSet<>();
@@ -65,7 +87,8 @@ record ServerReport(
                 voters,
                 problems,
                 broken,
-                lags);
+                lags,
+                Optional.of(json).filter(Survey::isOfHost).map(Host::of));
     }
 
     /** What it says of a problem of this kind, if it has it. */

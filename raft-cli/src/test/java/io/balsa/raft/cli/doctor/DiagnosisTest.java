@@ -9,6 +9,7 @@ import io.balsa.raft.remote.admin.json.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -24,7 +25,8 @@ class DiagnosisTest {
 
     private static ServerReport report(long id, long leader, Map<String, String> problems) {
         OptionalLong known = leader == 0 ? OptionalLong.empty() : OptionalLong.of(leader);
-        return new ServerReport(id, "balsa", id == leader, known, VOTERS, problems, Map.of(), Map.of());
+        return new ServerReport(
+                id, "balsa", id == leader, known, VOTERS, problems, Map.of(), Map.of(), Optional.empty());
     }
 
     private static ServerReport report(long id, long leader) {

@@ -1,0 +1,42 @@
+package io.balsa.raft.cli.host;
+
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** A command that changes many groups and prints a summary. */
+abstract class BulkCommand implements Callable<Integer> {
+
+    @Mixin
+    final ClusterOptions options = new ClusterOptions();
+
+    @Option(names = "--json", description = "Print the counts and the first errors as JSON.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    CommandSpec spec;
+
+    /** Prints the tally and returns the exit code. */
+    final int report(String action, Tally tally) {
+        String text = action + " " + tally.succeeded() + (tally.succeeded() == 1 ? " group" : " groups")
+                + (tally.failed() == 0 ? "" : "; " + tally.failed() + " failed");
+        print(Map.of("succeeded", tally.succeeded(), "failed", tally.failed(), "errors", tally.errors()), text);
+        tally.errors().forEach(this::warn);
+        return tally.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    final void print(Object value, String text) {
+        spec.commandLine().getOut().println(json ? StrictJson.line(value) : text);
+    }
+
+    final void warn(String line) {
+        spec.commandLine().getErr().println(spec.root().name() + ": " + line);
+    }
+}

@@ -1,0 +1,249 @@
+package io.balsa.raft.cli.host;
+
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.remote.admin.HostClient;
+import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.text.Lists;
+import io.balsa.raft.text.Numbers;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa group}: the life cycle of groups and their replicas. */
+@Command(
+        name = "group",
+        description = "Lists, creates and deletes the groups of multi-group hosts.",
+        subcommands = {
+            GroupListCommand.class,
+            GroupCommands.Create.class,
+            GroupCommands.Join.class,
+            GroupCommands.Restart.class,
+            GroupCommands.Delete.class,
+            GroupCommands.Destroy.class
+        })
+public final class GroupCommands {
+
+    private static final int MAX_GROUPS = 1_000_000;
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
+
+    private GroupCommands() {}
+
+    private static Set<Integer> parseIds(String text) {
+        Set<Integer> ids = new TreeSet<>();
+        for (String item : Lists.parse(text)) {
+            Matcher range = RANGE.matcher(item);
+            if (!range.matches()) {
+                throw new IllegalArgumentException("'" + item + "' is not a group id or a range such as 0-99");
+            }
+            int first = Numbers.parseInt(range.group(1));
+            int last = range.group(2) == null ? first : Numbers.parseInt(range.group(2));
+            if (last < first || last - first >= MAX_GROUPS - ids.size()) {
+                throw new IllegalArgumentException(
+                        "the range " + item + " must ascend, and one command takes at most " + MAX_GROUPS + " groups");
+            }
+            IntStream.rangeClosed(first, last).forEach(ids::add);
+        }
+        return ids;
+    }
+
+    /** What a command does to one group. */
+    interface Step {
+        void run(int group) throws CommandFailure;
+    }
+
+    /** Runs a step for each group. A refusal of one group does not stop the others; a failure of a host does. */
+    abstract static class EachGroup extends BulkCommand {
+
+        @Parameters(index = "0", paramLabel = "GROUPS", description = "Group ids and ranges, such as 7 or 0-99,200.")
+        private String groups = "";
+
+        private final String action;
+
+        EachGroup(String action) {
+            this.action = action;
+        }
+
+        abstract Step prepare(Hosts hosts) throws CommandFailure;
+
+        @Override
+        public final Integer call() throws CommandFailure {
+            Set<Integer> ids = parseIds(groups);
+            Step step = prepare(new Hosts(options));
+            Tally tally = new Tally();
+            for (int group : ids) {
+                try {
+                    step.run(group);
+                    tally.succeed(1);
+                } catch (CommandFailure e) {
+                    tally.fail(group, String.valueOf(e.getMessage()));
+                } catch (HttpCallException e) {
+                    if (e.status() == 0 || e.isAccessDenied()) {
+                        tally.fail(group, "the command stopped here");
+                        report(action, tally);
+                        throw e;
+                    }
+                    tally.fail(group, String.valueOf(e.getMessage()));
+                }
+            }
+            return report(action, tally);
+        }
+    }
+
+    @Command(name = "create", description = "Bootstraps groups on all their hosts. If it is interrupted, repeat it.")
+    static final class Create extends EachGroup {
+
+        @Option(
+                names = "--hosts",
+                required = true,
+                paramLabel = "ID[=ADDRESS],...",
+                description = "The voters. A host that is in no group yet needs its peer address.")
+        private String members = "";
+
+        Create() {
+            super("created");
+        }
+
+        @Override
+        Step prepare(Hosts hosts) throws CommandFailure {
+            Membership initial = Membership.ofVoters(
+                    Lists.parse(members).stream().map(hosts::member).toList());
+            List<Member> voters = List.copyOf(initial.members().values());
+            if (voters.stream().map(Member::address).distinct().count() < voters.size()) {
+                throw new IllegalArgumentException("two hosts have the same address: " + members);
+            }
+            for (Member voter : voters) {
+                hosts.require(voter.id().value());
+            }
+            hosts.errors().forEach(error -> warn("cannot check every host for duplicate ids: " + error));
+            return group -> create(hosts, group, voters);
+        }
+
+        /** A host knows only its own replicas, so it cannot tell that other hosts use the id. */
+        private static void create(Hosts hosts, int group, List<Member> voters) throws CommandFailure {
+            Set<Long> missing =
+                    voters.stream().map(voter -> voter.id().value()).collect(Collectors.toCollection(TreeSet::new));
+            for (Replica replica : hosts.ask(group)) {
+                if (replica.isDeleted()) {
+                    throw new CommandFailure(ExitCode.FAILED, replica.problem());
+                }
+                if (replica.isStored()) {
+                    missing.remove(replica.host());
+                    if (missing.isEmpty() || !replica.members().equals(voters)) {
+                        throw new CommandFailure(ExitCode.FAILED, "it already exists on host " + replica.host());
+                    }
+                }
+            }
+            for (long id : missing) {
+                hosts.require(id).create(group, voters);
+            }
+        }
+    }
+
+    /** A command for the replicas on one host. */
+    abstract static class OnHost extends EachGroup {
+
+        @Option(names = "--host", required = true, paramLabel = "ID", description = "The host of the replicas.")
+        long host;
+
+        OnHost(String action) {
+            super(action);
+        }
+    }
+
+    @Command(name = "join", description = "Starts empty replicas. Then make the host a member with 'add --group N'.")
+    static final class Join extends OnHost {
+
+        Join() {
+            super("joined");
+        }
+
+        @Override
+        Step prepare(Hosts hosts) throws CommandFailure {
+            HostClient target = hosts.require(host);
+            return group -> {
+                Replica replica = Collections.max(hosts.replicas(group), Replica.FRESHNESS);
+                if (replica.member(host).isPresent()) {
+                    throw new CommandFailure(
+                            ExitCode.FAILED,
+                            "host " + host + " is already a member; if it lost its replica, remove it first");
+                }
+                target.join(group, replica.members());
+            };
+        }
+    }
+
+    @Command(name = "restart", description = "Reopens replicas with new state machines, for example after a failure.")
+    static final class Restart extends OnHost {
+
+        Restart() {
+            super("restarted");
+        }
+
+        @Override
+        Step prepare(Hosts hosts) throws CommandFailure {
+            return hosts.require(host)::restart;
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes replicas that were removed from their groups.")
+    static final class Delete extends OnHost {
+
+        Delete() {
+            super("deleted the replica of");
+        }
+
+        @Override
+        Step prepare(Hosts hosts) throws CommandFailure {
+            return hosts.require(host)::delete;
+        }
+    }
+
+    @Command(name = "destroy", description = "Deletes replicas even if they are members. This cannot be undone.")
+    static final class Destroy extends EachGroup {
+
+        @Option(names = "--host", paramLabel = "ID", description = "Destroy only this host's replicas.")
+        private @Nullable Long host;
+
+        @Option(names = "--all-hosts", description = "Destroy every replica, which ends the groups.")
+        private boolean allHosts;
+
+        @Option(names = "--yes", description = "Confirm the loss of the data.")
+        private boolean confirmed;
+
+        Destroy() {
+            super("destroyed replicas of");
+        }
+
+        @Override
+        Step prepare(Hosts hosts) throws CommandFailure {
+            if (!confirmed || allHosts == (host != null)) {
+                throw new CommandFailure(
+                        ExitCode.USAGE, "this deletes data for good: give either --host or --all-hosts, and --yes");
+            }
+            return host == null ? group -> destroyAll(hosts, group) : hosts.require(host)::destroy;
+        }
+
+        /** A member that is down would keep a replica, and no other host would remember it. */
+        private static void destroyAll(Hosts hosts, int group) throws CommandFailure {
+            List<Replica> replicas = hosts.replicas(group);
+            for (long member : Collections.max(replicas, Replica.FRESHNESS).memberIds()) {
+                hosts.require(member);
+            }
+            for (Replica replica : replicas) {
+                hosts.require(replica.host()).destroy(group);
+            }
+        }
+    }
+}

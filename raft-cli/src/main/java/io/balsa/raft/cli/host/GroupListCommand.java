@@ -1,0 +1,105 @@
+package io.balsa.raft.cli.host;
+
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.remote.admin.HostClient;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code balsa group list}: prints one page of groups. */
+@Command(
+        name = "list",
+        description =
+                "Lists groups, each as its most recent matching replica reports it. Exits with 1 if a host does not answer.")
+final class GroupListCommand implements Callable<Integer> {
+
+    private static final String FORMAT = "%10s %6s %6s %10s  %-16s %s";
+
+    @Mixin
+    private final ClusterOptions options = new ClusterOptions();
+
+    @Option(names = "--host", paramLabel = "ID", description = "Only replicas on this host.")
+    private @Nullable Long host;
+
+    @Option(names = "--problems", description = "Only replicas that have a problem.")
+    private boolean problems;
+
+    @Option(names = "--from", paramLabel = "N", description = "The lowest group id (default: 0).")
+    private int from;
+
+    @Option(names = "--limit", paramLabel = "N", description = "How many groups to print (default: 50).")
+    private int limit = 50;
+
+    @Option(names = "--json", description = "Print the groups and the id of the next one as JSON.")
+    private boolean json;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws CommandFailure {
+        if (from < 0 || limit < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "--from must be at least 0, and --limit at least 1");
+        }
+        Hosts hosts = new Hosts(options);
+        HostClient.Filter filter = problems ? HostClient.Filter.PROBLEMS : HostClient.Filter.ALL;
+        List<Replica> replicas = new ArrayList<>();
+        for (HostClient client : host == null ? hosts.running().values() : List.of(hosts.require(host))) {
+            replicas.addAll(Hosts.list(client, filter, from, limit + 1L));
+        }
+        Collection<Replica> groups = Hosts.freshest(replicas).values();
+        List<Replica> page = groups.stream().limit(limit).toList();
+        Optional<Integer> next = groups.stream().skip(limit).findFirst().map(Replica::group);
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(StrictJson.line(
+                    Map.of("groups", page.stream().map(Replica::json).toList(), "next", next)));
+        } else {
+            Map<Integer, String> firstProblems = new HashMap<>();
+            replicas.stream()
+                    .filter(replica -> !replica.problem().isEmpty())
+                    .forEach(replica -> firstProblems.putIfAbsent(
+                            replica.group(), "host " + replica.host() + ": " + replica.problem()));
+            out.println(String.format(FORMAT, "group", "leader", "term", "committed", "hosts", "problem"));
+            page.forEach(replica -> out.println(line(replica, firstProblems.getOrDefault(replica.group(), ""))));
+            next.ifPresent(id -> out.println("more groups follow: use --from " + id + ", --limit or --problems"));
+        }
+        hosts.errors()
+                .forEach(
+                        error -> spec.commandLine().getErr().println(spec.root().name() + ": " + error));
+        return host != null || hosts.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static String line(Replica replica, String problem) {
+        return String.format(
+                        FORMAT,
+                        replica.group(),
+                        number(replica, "leaderId"),
+                        number(replica, "term"),
+                        number(replica, "commitIndex"),
+                        replica.memberIds(),
+                        problem)
+                .stripTrailing();
+    }
+
+    private static String number(Replica replica, String field) {
+        JsonNode value = replica.json().path(field);
+        return value.isNumber() ? value.asString() : "-";
+    }
+}

@@ -1,0 +1,95 @@
+package io.balsa.raft.cli.host;
+
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.remote.admin.HostClient;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code balsa host}: operations on all groups of a host. */
+@Command(
+        name = "host",
+        description = "Balances, drains and replaces multi-group hosts.",
+        subcommands = {
+            HostCommands.Balance.class,
+            HostCommands.Drain.class,
+            HostCommands.Undrain.class,
+            ReplaceHostCommand.class
+        })
+public final class HostCommands {
+
+    private static final int MAX_ROUNDS = 10;
+    private static final long PAUSE_MILLIS = 200;
+
+    private HostCommands() {}
+
+    /** Lets the hosts learn the results of a round. */
+    static void pause() throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    }
+
+    /** Repeats transfers until a round finds nothing to do. Only the last round's failures count. */
+    private static Tally untilSettled(Consumer<Tally> transfers) throws InterruptedException {
+        int moved = 0;
+        for (int round = 1; ; round++) {
+            pause(); // before the first round too: the news of a recent drain or undrain takes a heartbeat
+            Tally tally = new Tally();
+            tally.succeed(moved);
+            transfers.accept(tally);
+            if (tally.succeeded() == moved && tally.failed() == 0) {
+                return tally;
+            }
+            if (round == MAX_ROUNDS) {
+                tally.error("leadership has not settled after " + MAX_ROUNDS + " rounds");
+                return tally;
+            }
+            moved = tally.succeeded();
+        }
+    }
+
+    @Command(name = "balance", description = "Spreads leaders evenly over the running hosts that are not draining.")
+    static final class Balance extends BulkCommand {
+
+        @Override
+        public Integer call() throws CommandFailure, InterruptedException {
+            Hosts hosts = new Hosts(options);
+            Tally tally =
+                    untilSettled(round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
+            hosts.errors().forEach(tally::error);
+            return report("moved the leader of", tally);
+        }
+    }
+
+    @Command(
+            name = "drain",
+            description =
+                    "Moves all leaders off a host, and excludes it from balancing until 'undrain' or its restart.")
+    static final class Drain extends BulkCommand {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "The host.")
+        private long id;
+
+        @Override
+        public Integer call() throws CommandFailure, InterruptedException {
+            HostClient host = new Hosts(options).require(id);
+            return report("moved the leader of", untilSettled(round -> round.add(host.drain())));
+        }
+    }
+
+    @Command(name = "undrain", description = "Includes a drained host in balancing again.")
+    static final class Undrain extends BulkCommand {
+
+        @Parameters(index = "0", paramLabel = "ID", description = "The host.")
+        private long id;
+
+        @Override
+        public Integer call() throws CommandFailure {
+            new Hosts(options).require(id).endDrain();
+            print(Map.of("draining", false), "host " + id + " accepts leaders again; run 'host balance'");
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.balsa.raft.cli.host;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HostClient;
+import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.admin.json.AdminJson;
+import io.balsa.raft.text.Numbers;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import tools.jackson.databind.JsonNode;
+
+/** The running hosts of one cluster: those in {@code --cluster}, and those that they lead to. */
+final class Hosts {
+
+    static final int PAGE_ROWS = 1000;
+    static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(6);
+
+    private final SortedMap<Long, HostClient> clients = new TreeMap<>();
+    private final SortedMap<Long, Member> members = new TreeMap<>();
+    private final List<String> errors = new ArrayList<>();
+
+    Hosts(ClusterOptions options) throws CommandFailure {
+        if (options.namesGroup()) {
+            throw new CommandFailure(ExitCode.USAGE, "this command does not take --group");
+        }
+        AdminClient admin = options.client(DEFAULT_TIMEOUT);
+        Set<String> clusters = new TreeSet<>();
+        for (Survey.Response response : options.surveyHosts(Hosts::notAHost).responses()) {
+            Optional<JsonNode> running =
+                    response.report().filter(report -> report.path("live").asBoolean(false));
+            if (running.isPresent()) {
+                clusters.add(running.get().path("cluster").asString());
+                clients.putIfAbsent(running.get().path("id").asLong(), admin.host(response.server()));
+                Replica.membersIn(running.get())
+                        .forEach(member -> members.put(member.id().value(), member));
+            } else {
+                errors.add(response.report().isEmpty() ? response.error() : response.server() + " is stopped");
+            }
+        }
+        if (clusters.size() != 1) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    clusters.isEmpty()
+                            ? String.join("; ", errors)
+                            : "the hosts belong to different clusters: " + clusters);
+        }
+    }
+
+    private static JsonNode notAHost(AdminClient client, URI server) {
+        throw new HttpCallException(Outcome.NOT_APPLIED, server + " is not the endpoint of a RaftHost");
+    }
+
+    SortedMap<Long, HostClient> running() {
+        return clients;
+    }
+
+    /** Why the other hosts are missing. */
+    List<String> errors() {
+        return errors;
+    }
+
+    HostClient require(long id) throws CommandFailure {
+        HostClient client = clients.get(id);
+        if (client == null) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    "host " + id + " is not among the running hosts " + clients.keySet()
+                            + ": start it and add its client address to --cluster");
+        }
+        return client;
+    }
+
+    /** Parses {@code ID=ADDRESS}, or the id of a host whose address some group knows. */
+    Member member(String text) {
+        if (text.contains("=")) {
+            return AdminJson.readMember(text);
+        }
+        return Optional.ofNullable(members.get(Numbers.parseLong(text)))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "no group knows the peer address of host " + text + ": write " + text + "=ADDRESS"));
+    }
+
+    /** Each host's report on a group, whether or not it has a replica. */
+    List<Replica> ask(int group) {
+        return clients.values().stream()
+                .map(host -> new Replica(host.group(group)))
+                .toList();
+    }
+
+    /** The stored replicas of a group, of which there must be one. */
+    List<Replica> replicas(int group) throws CommandFailure {
+        List<Replica> reports = ask(group);
+        if (reports.stream().noneMatch(Replica::isStored)) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    reports.stream().anyMatch(Replica::isDeleted)
+                            ? "it was deleted"
+                            : "it has no replica on hosts " + clients.keySet());
+        }
+        return reports.stream().filter(Replica::isStored).toList();
+    }
+
+    /** Up to {@code limit} replicas of a host, from this group id on. */
+    static List<Replica> list(HostClient host, HostClient.Filter filter, int from, long limit) {
+        List<Replica> replicas = new ArrayList<>();
+        int next = from;
+        while (next >= 0 && replicas.size() < limit) {
+            JsonNode page = host.groups(filter, next, (int) Math.min(PAGE_ROWS, limit - replicas.size()));
+            page.path("groups").forEach(row -> replicas.add(new Replica(row)));
+            next = page.path("next").isNumber() ? page.path("next").asInt() : -1;
+        }
+        return replicas;
+    }
+
+    /** The freshest replica of each group. */
+    static SortedMap<Integer, Replica> freshest(List<Replica> replicas) {
+        SortedMap<Integer, Replica> groups = new TreeMap<>();
+        replicas.forEach(replica -> groups.merge(replica.group(), replica, BinaryOperator.maxBy(Replica.FRESHNESS)));
+        return groups;
+    }
+}

@@ -1,0 +1,3 @@
+/** The commands for hosts of many groups. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.cli.host;
