@@ -111,3 +111,17 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="RaftRefuses", instance="a"}', value: 1}
+
+  - name: a dead host and a lasting problem are reported, but not an election
+    interval: 30s
+    input_series:
+      - {series: 'raft_host_problem{job="shop", instance="a", kind="no_leader"}', values: 0 1+0x29}
+      - {series: 'raft_host_problem{job="shop", instance="b", kind="no_leader"}', values: 0 1 0+0x28}
+      - {series: 'raft_host_groups{job="shop", instance="c"}', values: 100 stale}
+      - {series: 'up{job="shop", instance="c"}', values: 1 0+0x29}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftHostProblem", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftHostDown", instance="c"}', value: 1}

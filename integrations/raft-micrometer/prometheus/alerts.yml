@@ -40,3 +40,13 @@ groups:
         for: 5m
         annotations:
           summary: The node keeps refusing requests.
+      - alert: RaftHostDown
+        expr: up == 0 and on (job) last_over_time(raft_host_groups[1d])
+        for: 1m
+        annotations:
+          summary: Prometheus cannot scrape the multi-group host.
+      - alert: RaftHostProblem
+        expr: raft_host_problem == 1
+        for: 1m
+        annotations:
+          summary: "A group on the host reports {{ $labels.kind }}; run balsa group list --problems."

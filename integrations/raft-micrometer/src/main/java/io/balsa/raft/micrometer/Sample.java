@@ -1,5 +1,8 @@
 package io.balsa.raft.micrometer;
 
+import io.balsa.raft.HostStatus;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.RaftRole;
@@ -9,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** One reading of a node's metrics and status. Never modified after construction. */
+/** One reading of a node's or a host's metrics and status. Never modified after construction. */
 final class Sample implements MetricVisitor {
 
     enum Kind {
@@ -39,6 +42,25 @@ final class Sample implements MetricVisitor {
         state("raft_term", "Latest term seen by this node", status.term());
         state("raft_commit_index", "Highest index known to be committed", status.commitIndex());
         state("raft_quarantined", "1 if this node's state machine has diverged", quarantined ? 1 : 0);
+    }
+
+    Sample(RaftHost host) {
+        HostStatus status = host.status();
+        state("raft_host_groups", "Replicas stored on this host", status.groups());
+        state("raft_host_leaders", "Replicas that lead", status.leaders());
+        state("raft_host_quiescent_groups", "Idle replicas that exchange no heartbeats", status.quiescent());
+        state("raft_host_leaderless_groups", "Running replicas that know no leader", status.leaderless());
+        state("raft_host_stopped_groups", "Replicas that failed or were closed", status.stopped());
+        state("raft_host_waiting_elections", "Replicas that wait to campaign", status.waitingElections());
+        state("raft_host_pending_bytes", "Commands that wait to be applied", status.pendingBytes());
+        state("raft_host_draining", "1 if the host gives up leadership", status.draining() ? 1 : 0);
+        counter("raft_host_applied_entries_total", "Entries applied by all groups", Map.of(), (double)
+                status.appliedEntries());
+        RaftHealth health = host.health();
+        for (RaftHealth.Kind kind : RaftHealth.Kind.values()) {
+            Map<String, String> labels = Map.of("kind", kind.name().toLowerCase(Locale.ROOT));
+            gauge("raft_host_problem", "1 if the host or any group has this problem", labels, health.has(kind) ? 1 : 0);
+        }
     }
 
     Set<Series> series() {

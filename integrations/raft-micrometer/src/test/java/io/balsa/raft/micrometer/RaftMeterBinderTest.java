@@ -1,9 +1,13 @@
 package io.balsa.raft.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import io.micrometer.core.instrument.Tags;
@@ -153,6 +157,35 @@ class RaftMeterBinderTest {
                 .contains("SUCCESS");
     }
 
+    @Test
+    @DisplayName("publishes the same series for a host with any number of groups")
+    void hostSeriesAreBounded() {
+        try (RaftHost host = host();
+                RaftHostMeterBinder binder = new RaftHostMeterBinder(host)) {
+            binder.bindTo(registry);
+            int series = registry.getMeters().size();
+
+            host.start();
+            for (int group = 0; group < 20; group++) {
+                host.create(group, List.of(Member.of(9, "nine"))).join();
+            }
+            host.group(3).close();
+
+            await().untilAsserted(() -> {
+                binder.refresh();
+                assertThat(registry.scrape().lines())
+                        .contains(
+                                "raft_host_groups 20.0",
+                                "raft_host_leaders 19.0",
+                                "raft_host_stopped_groups 1.0",
+                                "raft_host_problem{kind=\"stopped\"} 1.0",
+                                "raft_host_problem{kind=\"no_leader\"} 0.0");
+            });
+            assertThat(registry.getMeters()).hasSize(series);
+        }
+        assertThat(registry.getMeters()).isEmpty();
+    }
+
     private static String promtool(int exitCode, String input, String... arguments) throws Exception {
         ProcessBuilder builder = new ProcessBuilder("promtool").redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
@@ -165,7 +198,20 @@ class RaftMeterBinderTest {
         return output;
     }
 
+    private RaftHost host() {
+        return RaftHost.builder()
+                .cluster("metrics")
+                .id(9)
+                .storage(new MemoryHostStorage())
+                .transport(network.transport())
+                .stateMachines(group -> command -> new byte[0])
+                .build();
+    }
+
     private void startCluster() {
+        try (RaftHost host = host()) {
+            new RaftHostMeterBinder(host).bindTo(registry);
+        }
         for (int id = 1; id <= 3; id++) {
             new RaftMeterBinder(node(id, 3), Tags.of("node", "" + id)).bindTo(registry);
         }
