@@ -41,13 +41,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-remote</artifactId>
-      <exclusions>
-        <!-- Only RaftEndpoint and RaftClient need it. -->
-        <exclusion>
-          <groupId>org.eclipse.jetty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

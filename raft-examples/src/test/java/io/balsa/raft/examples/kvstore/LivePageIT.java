@@ -3,6 +3,7 @@ package io.balsa.raft.examples.kvstore;
 import static io.balsa.raft.examples.kvstore.PageDriver.attribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.examples.ExampleProcess;
 import io.balsa.raft.examples.kvstore.PageDriver.Look;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
@@ -43,6 +44,37 @@ class LivePageIT {
             String entry = ".cell.applied[data-index='" + index + "']";
             page.awaitCount(entry, SIZE);
             assertThat(page.all(entry)).allMatch(WebElement::isDisplayed);
+        }
+    }
+
+    @Test
+    @DisplayName("of a host pages through its groups and leads to each one")
+    void showsHost() throws Exception {
+        try (ExampleProcess example = ExampleProcess.start(
+                directory, "io.balsa.raft.examples.sharded.ShardedStore", "--shards", "60", "--no-self-test")) {
+            example.awaitLines(1, "Type");
+            example.type("colour=blue");
+            example.type("colour");
+            try (PageDriver page =
+                    new PageDriver(URI.create(example.output().replaceFirst("(?s).*Live page: (\\S+)/\\R.*", "$1")))) {
+                page.awaitCount("#groups tr", 50);
+                assertThat(page.one("#verdict").getText()).endsWith("of 60 groups");
+
+                page.click("#only [value=problems]");
+                page.awaitCount("#groups tr", 0);
+                page.click("#only [value=all]");
+                page.click("#next:enabled");
+                page.awaitCount("#groups tr", 10);
+                page.awaitCount("#hosts a", SIZE - 1);
+                page.picture(new PageDriver.Look("host", 1280, "light"));
+
+                page.click("#groups a");
+                page.awaitCount(".server-row", SIZE);
+                assertThat(page.one("#whose").getText()).contains("sharded.50");
+            }
+            example.endInput();
+            assertThat(example.exitCode()).isZero();
+            assertThat(example.output()).contains("committed at index", ": blue");
         }
     }
 

@@ -1,0 +1,3 @@
+/** A key-value store that hashes its keys over many Raft groups. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.examples.sharded;
