@@ -49,7 +49,7 @@ class SharedConformanceTest {
     }
 
     @TestFactory
-    @Tag("long")
+    @Tag("soak")
     Stream<DynamicTest> holdsOnRealFiles(@TempDir Path parent) {
         return checks(
                 () -> {
