@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %level %logger{0} %msg%n</pattern>
     </encoder>
   </appender>
-  <logger name="io.balsa" level="ERROR"/>
+  <logger name="io.balsa" level="${balsa.log:-ERROR}"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

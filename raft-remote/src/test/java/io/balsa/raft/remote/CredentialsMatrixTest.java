@@ -152,6 +152,21 @@ class CredentialsMatrixTest {
     }
 
     @Test
+    void deeplyNestedJsonIsRefused() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(endpoint.uri() + "/admin/members"))
+                .header("Authorization", "Bearer admin" + SUFFIX)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"id\":" + "[".repeat(8000) + "]".repeat(8000) + "}"))
+                .build();
+
+        HttpResponse<String> response = HttpClient.newBuilder()
+                .sslContext(ClientTls.trusting(authorities))
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofString());
+
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+    }
+
+    @Test
     void theServerCertificateMustNameTheHost() throws Exception {
         try (RaftClient client = client(ClientTls.trusting(authorities))
                 .token("write" + SUFFIX)

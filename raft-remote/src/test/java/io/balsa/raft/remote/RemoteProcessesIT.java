@@ -101,7 +101,9 @@ class RemoteProcessesIT {
                 Set<Integer> statuses = flood(leader, session);
 
                 assertThat(statuses).containsExactlyInAnyOrder(200, 503);
-                assertThat(client.group(0).propose(new byte[8]).get().term()).isEqualTo(term);
+                assertThat(client.group(0).propose(new byte[8]).get().term())
+                        .as("term after%n%s%s%s", nodes.output(1), nodes.output(2), nodes.output(3))
+                        .isEqualTo(term);
                 for (int id : nodes.ids()) {
                     assertThat(nodes.output(id)).doesNotContain("OutOfMemoryError", "ERROR");
                 }
@@ -116,8 +118,11 @@ class RemoteProcessesIT {
                 batch(1024, command(session, 8)),
                 batch(256, new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, "1000000".getBytes(UTF_8))),
                 batch(1024, new Item(Item.Kind.LOCAL_READ, 0, Long.MAX_VALUE, new byte[1000])));
-        HttpClient http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        // The default pool would add hundreds of threads on the CPUs that the nodes run on.
+        HttpClient http = HttpClient.newBuilder()
+                .executor(Runnable::run)
+                .version(HttpClient.Version.HTTP_1_1)
+                .build();
         List<HttpRequest> requests = bodies.stream()
                 .map(body -> HttpRequest.newBuilder(URI.create(endpoint + Batch.PATH))
                         .timeout(Duration.ofSeconds(30))

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Serves batches over HTTP. A quick batch is answered in one write; a slow one streams, so no item delays the rest. */
@@ -24,23 +25,29 @@ public final class BatchRoute {
     private BatchRoute() {}
 
     public static Route of(Dispatcher dispatcher, Limits limits) {
+        // Hundreds of threads that decode and validate at once would starve the consensus thread.
+        Semaphore cores = new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors() / 2), true);
         return new Route(
                 "POST",
                 Batch.PATH,
                 Set.of(Right.READ, Right.WRITE),
                 limits.maxRequestBytes(),
-                request -> handle(dispatcher, request),
+                request -> handle(dispatcher, cores, request),
                 Route.Scope.ANY_GROUPS);
     }
 
-    private static Response handle(Dispatcher dispatcher, Request request) throws InterruptedException {
+    private static Response handle(Dispatcher dispatcher, Semaphore cores, Request request)
+            throws InterruptedException {
         Batch batch;
         RunningBatch running;
+        cores.acquire();
         try {
             batch = decode(request.body());
             running = dispatcher.start(batch, request.caller());
         } catch (HttpProblem problem) {
             return problem.response().with(Router.REFUSED, "true");
+        } finally {
+            cores.release();
         }
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
         try {
