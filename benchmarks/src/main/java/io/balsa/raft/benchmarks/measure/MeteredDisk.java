@@ -57,6 +57,16 @@ public record MeteredDisk(Disk disk, SyncMeter meter) implements Disk {
     }
 
     @Override
+    public Disk directory(String name) {
+        return new MeteredDisk(disk.directory(name), meter);
+    }
+
+    @Override
+    public void deleteDirectory() throws IOException {
+        disk.deleteDirectory();
+    }
+
+    @Override
     public Optional<Closeable> lock(String name) throws IOException {
         return disk.lock(name);
     }

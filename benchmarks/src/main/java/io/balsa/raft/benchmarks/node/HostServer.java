@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 /** A multi-group host with default settings. It starts with group 0, and its group ids have no gaps. */
 final class HostServer implements Server {
 
-    private static final long PATIENCE_MINUTES = 2;
+    private static final long PATIENCE_MINUTES = 5;
+    private static final int FILLING_GROUPS = 100; // at once; the throughput part measures overload
     private static final Path TASKS = Path.of("/proc/self/task");
 
     private final RaftHost host;
@@ -107,7 +108,9 @@ final class HostServer implements Server {
                 .map(host::group)
                 .filter(node -> node.status().isLeader())
                 .toList();
-        await(led.stream().map(node -> node.propose(command.clone())));
+        for (int from = 0; from < led.size(); from += FILLING_GROUPS) {
+            await(led.stream().skip(from).limit(FILLING_GROUPS).map(node -> node.propose(command.clone())));
+        }
         return Integer.toString(led.size());
     }
 
