@@ -36,6 +36,13 @@ public interface DurableStateMachine extends StateMachine, AutoCloseable {
     void commit(RecordChanges changes);
 
     /**
+     * Makes the committed transactions survive the death of this process. The node calls it, between transactions, after it
+     * has recorded a quarantine, which the log does not contain. The default does nothing, which suits a database whose
+     * commits reach the operating system. An exception stops the node.
+     */
+    default void flush() {}
+
+    /**
      * Resets the data to its state before the first command. Called instead of {@link #restore}, and with the same crash
      * guarantee, when the node rebuilds the database and has no snapshot. This includes its first start.
      */

@@ -151,6 +151,16 @@ final class DurableClusterTest {
     }
 
     @Test
+    void aQuarantineIsFlushedOnce() {
+        SumDatabase diverged = database(cluster.follower());
+        diverged.sum = 5;
+
+        addOnes(20);
+
+        assertThat(diverged.calls).endsWith("commit", "flush").containsOnlyOnce("flush");
+    }
+
+    @Test
     void aFailedCommitIsNotAcknowledgedAndIsReplayed() {
         addOnes(1);
         SumDatabase full = database(cluster.awaitLeader());

@@ -69,6 +69,11 @@ final class SumDatabase implements DurableStateMachine {
     }
 
     @Override
+    public void flush() {
+        call("flush");
+    }
+
+    @Override
     public void clear() {
         call("clear");
         sum = 0;

@@ -98,6 +98,15 @@ public final class RocksStateMachine implements DurableStateMachine, FileSnapsho
     }
 
     @Override
+    public synchronized void flush() {
+        try {
+            database().flush();
+        } catch (RocksDBException e) {
+            throw failure("flush", e);
+        }
+    }
+
+    @Override
     public synchronized FileCapture capture() throws IOException {
         Path checkpoint = directory.nextScratchPath();
         try {

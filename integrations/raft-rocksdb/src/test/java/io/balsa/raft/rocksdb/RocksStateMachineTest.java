@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.balsa.raft.Command;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.RecordChanges;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDBException;
@@ -161,6 +161,31 @@ final class RocksStateMachineTest implements DatabaseUnderTest<RocksStateMachine
                                 .isTrue());
             }
             assertThat(directory.resolve("scratch")).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void onlyFlushedRecordsSurviveACrash() {
+        RocksCommands crashesOnClose = new RocksCommands() {
+            @Override
+            public void configure(DBOptions database, ColumnFamilyOptions data) {
+                database.setAvoidFlushDuringShutdown(true);
+            }
+
+            @Override
+            public byte[] apply(RocksBatch batch, Command command) {
+                return EMPTY;
+            }
+        };
+        try (RocksStateMachine machine = new RocksStateMachine(directory, crashesOnClose)) {
+            openAndWrite(machine);
+            machine.flush();
+            machine.commit(new RecordChanges(false, List.of(), Map.of(2L, new byte[1])));
+        }
+
+        try (RocksStateMachine machine = create(directory)) {
+            machine.open(records::put);
+            assertThat(records).containsOnlyKeys(1L);
         }
     }
 

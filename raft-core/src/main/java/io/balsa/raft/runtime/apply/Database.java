@@ -221,6 +221,9 @@ public final class Database {
 
     void commit(ApplyAgent.State state, long term) {
         machine.commit(journal.update(capture(state, term)));
+        if (savedAsQuarantined) {
+            machine.flush(); // no write or snapshot follows that would flush it
+        }
     }
 
     boolean isSavedAsQuarantined() {
