@@ -22,6 +22,7 @@ final class Multiplexer implements Transport.Receiver {
     private final Map<Integer, GroupTransport> routes = new ConcurrentHashMap<>();
     private final AgentPool consensus;
     private final DroppedFrameLog dropped;
+private final SilentHostLog silentHosts;
 
     Multiplexer(HostParts parts, Seams seams, Bundler bundler, AgentPool consensus) {
         this.bundler = bundler;
@@ -35,7 +36,8 @@ final class Multiplexer implements Transport.Receiver {
                 parts.config().electionTimeout().toNanos());
         directory = new PeerDirectory(parts.self(), transport);
         clients = new ClientDirectory(parts.self(), transport, directory::peers);
-        dropped = new DroppedFrameLog(parts.self(), seams.clock());
+        silentHosts = new SilentHostLog(parts);
+dropped = new DroppedFrameLog(parts.self(), seams.clock());
     }
 
     void connect(int group, GroupTransport route) {
@@ -53,6 +55,7 @@ final class Multiplexer implements Transport.Receiver {
         directory.peers().forEach(liveness::use);
         liveness.tick(working, draining);
         bundler.flush();
+silentHosts.poll(directory.peers(), liveness);
     }
 
     @Override

@@ -1,0 +1,35 @@
+package io.balsa.raft.runtime.host;
+
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.balsa.raft.cluster.NodeId;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.TreeSet;
+/** Logs silent and returning hosts once, instead of once per group. Beat thread only. */
+final class SilentHostLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+
+    private final HostParts parts;
+    private final Set<NodeId> reported = new TreeSet<>();
+
+    SilentHostLog(HostParts parts) {
+        this.parts = parts;
+    }
+
+    void poll(List<NodeId> peers, Liveness liveness) {
+        reported.retainAll(peers);
+        for (NodeId peer : peers) {
+            long silentNanos = liveness.silentNanos(peer);
+            if (liveness.isLive(peer)) {
+                if (reported.remove(peer)) {
+                    LOG.info("node={} cluster={} peer={} is responding again", parts.self().value(), parts.cluster(), peer.value());
+                }
+            } else if (silentNanos >= parts.config().silenceThreshold().toNanos() && reported.add(peer)) {
+                LOG.warn("node={} cluster={} peer={} suspected: silent for {} ms", parts.self().value(), parts.cluster(), peer.value(), TimeUnit.NANOSECONDS.toMillis(silentNanos));
+            }
+        }
+    }
+}
