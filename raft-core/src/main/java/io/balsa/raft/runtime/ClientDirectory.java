@@ -48,7 +48,8 @@ public final class ClientDirectory implements ClientAddresses {
     @Override
     public void announce(String address) {
         if (address.isBlank() || address.getBytes(UTF_8).length > Member.MAX_ADDRESS_LENGTH) {
-            throw new IllegalArgumentException("a client address must have 1 to " + Member.MAX_ADDRESS_LENGTH + " bytes");
+            throw new IllegalArgumentException(
+                    "a client address must have 1 to " + Member.MAX_ADDRESS_LENGTH + " bytes");
         }
         addresses.put(self, address);
         Collection<NodeId> current = members.get();

@@ -22,7 +22,7 @@ final class Multiplexer implements Transport.Receiver {
     private final Map<Integer, GroupTransport> routes = new ConcurrentHashMap<>();
     private final AgentPool consensus;
     private final DroppedFrameLog dropped;
-private final SilentHostLog silentHosts;
+    private final SilentHostLog silentHosts;
 
     Multiplexer(HostParts parts, Seams seams, Bundler bundler, AgentPool consensus) {
         this.bundler = bundler;
@@ -37,7 +37,7 @@ private final SilentHostLog silentHosts;
         directory = new PeerDirectory(parts.self(), transport);
         clients = new ClientDirectory(parts.self(), transport, directory::peers);
         silentHosts = new SilentHostLog(parts);
-dropped = new DroppedFrameLog(parts.self(), seams.clock());
+        dropped = new DroppedFrameLog(parts.self(), seams.clock());
     }
 
     void connect(int group, GroupTransport route) {
@@ -55,7 +55,7 @@ dropped = new DroppedFrameLog(parts.self(), seams.clock());
         directory.peers().forEach(liveness::use);
         liveness.tick(working, draining);
         bundler.flush();
-silentHosts.poll(directory.peers(), liveness);
+        silentHosts.poll(directory.peers(), liveness);
     }
 
     @Override

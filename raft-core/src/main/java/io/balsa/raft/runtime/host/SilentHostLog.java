@@ -1,12 +1,13 @@
 package io.balsa.raft.runtime.host;
 
+import io.balsa.raft.cluster.NodeId;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.balsa.raft.cluster.NodeId;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.TreeSet;
+
 /** Logs silent and returning hosts once, instead of once per group. Beat thread only. */
 final class SilentHostLog {
 
@@ -25,10 +26,19 @@ final class SilentHostLog {
             long silentNanos = liveness.silentNanos(peer);
             if (liveness.isLive(peer)) {
                 if (reported.remove(peer)) {
-                    LOG.info("node={} cluster={} peer={} is responding again", parts.self().value(), parts.cluster(), peer.value());
+                    LOG.info(
+                            "node={} cluster={} peer={} is responding again",
+                            parts.self().value(),
+                            parts.cluster(),
+                            peer.value());
                 }
             } else if (silentNanos >= parts.config().silenceThreshold().toNanos() && reported.add(peer)) {
-                LOG.warn("node={} cluster={} peer={} suspected: silent for {} ms", parts.self().value(), parts.cluster(), peer.value(), TimeUnit.NANOSECONDS.toMillis(silentNanos));
+                LOG.warn(
+                        "node={} cluster={} peer={} suspected: silent for {} ms",
+                        parts.self().value(),
+                        parts.cluster(),
+                        peer.value(),
+                        TimeUnit.NANOSECONDS.toMillis(silentNanos));
             }
         }
     }

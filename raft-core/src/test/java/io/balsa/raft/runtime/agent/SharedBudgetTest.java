@@ -1,9 +1,11 @@
 package io.balsa.raft.runtime.agent;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class SharedBudgetTest {
 
     private static final int MIB = 1 << 20;

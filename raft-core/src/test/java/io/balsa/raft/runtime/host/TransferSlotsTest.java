@@ -1,13 +1,15 @@
 package io.balsa.raft.runtime.host;
 
-import java.util.stream.IntStream;
-import io.balsa.raft.core.Load;
-import io.balsa.raft.storage.LogPosition;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Load;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class TransferSlotsTest {
 
     private long nowNanos;
@@ -15,7 +17,8 @@ final class TransferSlotsTest {
 
     @Test
     void aPeerGetsEightLargeSnapshotsAtOnce() {
-        assertThat(IntStream.range(0, 20).filter(group -> slots.tryUse(group, chunk(2, 1 << 20, 0)))).hasSize(8);
+        assertThat(IntStream.range(0, 20).filter(group -> slots.tryUse(group, chunk(2, 1 << 20, 0))))
+                .hasSize(8);
         assertThat(slots.tryUse(19, chunk(3, 1 << 20, 0))).isTrue();
         assertThat(slots.tryUse(19, chunk(2, 100, 0))).isTrue();
     }
@@ -32,6 +35,10 @@ final class TransferSlotsTest {
     }
 
     private static Load.Piece chunk(long peer, long size, long offset) {
-        return new Load.Piece(NodeId.of(peer), new SnapshotInfo(new LogPosition(5, 1), 0, Membership.ofVoters(Hosts.THREE), size, 0), offset, 1);
+        return new Load.Piece(
+                NodeId.of(peer),
+                new SnapshotInfo(new LogPosition(5, 1), 0, Membership.ofVoters(Hosts.THREE), size, 0),
+                offset,
+                1);
     }
 }

@@ -36,7 +36,8 @@ import javax.security.auth.x500.X500Principal;
 public final class AccessControl {
 
     private static final Pattern TOKEN = Pattern.compile("[!-~]{16,1024}");
-    private static final Pattern LITERAL_HOST = Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
+    private static final Pattern LITERAL_HOST =
+            Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
     private static final Set<Integer> DNS_AND_URI_NAMES = Set.of(2, 6);
 
     /** Narrows granted rights by group. Called concurrently; must not block. */
@@ -56,7 +57,10 @@ public final class AccessControl {
         }
     }
 
-    private enum Plaintext { LOOPBACK, ANYWHERE }
+    private enum Plaintext {
+        LOOPBACK,
+        ANYWHERE
+    }
 
     private final Grants grants;
     private final Rule rule;
@@ -85,8 +89,9 @@ public final class AccessControl {
      */
     public void checkListener(InetAddress address, Optional<SSLContext> tls) {
         if (!address.isLoopbackAddress() && plaintext == Plaintext.LOOPBACK && (tls.isEmpty() || grants.isEmpty())) {
-            throw new IllegalArgumentException("listening for clients on " + address.getHostAddress()
-                    + " needs TLS with tokens or client certificates; on a trusted network, choose plaintext explicitly");
+            throw new IllegalArgumentException(
+                    "listening for clients on " + address.getHostAddress()
+                            + " needs TLS with tokens or client certificates; on a trusted network, choose plaintext explicitly");
         }
         if (tls.isEmpty() && !grants.byCertificate.isEmpty()) {
             throw new IllegalArgumentException("rights are granted to client certificates, but TLS is not configured");
@@ -105,10 +110,12 @@ public final class AccessControl {
         if (grants.isEmpty()) {
             return new Caller(Caller.ANONYMOUS, Set.of(Right.values()), rule);
         }
-        Grant grant = exchange.header("Authorization").map(this::tokenGrant)
+        Grant grant = exchange.header("Authorization")
+                .map(this::tokenGrant)
                 .or(() -> exchange.certificate().map(this::certificateGrant))
                 .orElse(new Grant(Caller.ANONYMOUS, Set.of()));
-        Set<Right> rights = Stream.concat(grant.rights.stream(), grants.anonymous.stream()).collect(Collectors.toUnmodifiableSet());
+        Set<Right> rights =
+                Stream.concat(grant.rights.stream(), grants.anonymous.stream()).collect(Collectors.toUnmodifiableSet());
         if (rights.isEmpty()) {
             throw grant.name.equals(Caller.ANONYMOUS)
                     ? new HttpProblem(401, "a bearer token or client certificate is required")
@@ -122,8 +129,14 @@ public final class AccessControl {
             throw new HttpProblem(403, "this endpoint serves other machines only with TLS and configured credentials");
         }
         // A web page can point its own DNS name at loopback, and would then count as a local caller.
-        boolean anonymous = grants.isEmpty() || (!grants.anonymous.isEmpty() && exchange.header("Authorization").isEmpty());
-        if (anonymous && !exchange.isSecure() && !LITERAL_HOST.matcher(exchange.header("Host").orElse("localhost")).matches()) {
+        boolean anonymous = grants.isEmpty()
+                || (!grants.anonymous.isEmpty()
+                        && exchange.header("Authorization").isEmpty());
+        if (anonymous
+                && !exchange.isSecure()
+                && !LITERAL_HOST
+                        .matcher(exchange.header("Host").orElse("localhost"))
+                        .matches()) {
             throw new HttpProblem(403, "without credentials, address this endpoint as localhost or by IP address");
         }
     }
@@ -165,12 +178,19 @@ public final class AccessControl {
             certificate.checkValidity(); // a connection can outlive its certificate
             Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
             if (alternatives != null) {
-                alternatives.stream().filter(name -> DNS_AND_URI_NAMES.contains((Integer) name.get(0))).forEach(name -> names.add("san:" + name.get(1)));
+                alternatives.stream()
+                        .filter(name -> DNS_AND_URI_NAMES.contains((Integer) name.get(0)))
+                        .forEach(name -> names.add("san:" + name.get(1)));
             }
         } catch (CertificateException e) {
-            throw new HttpProblem(401, "the certificate of '" + subject.getName() + "' is not valid: " + e.getMessage());
+            throw new HttpProblem(
+                    401, "the certificate of '" + subject.getName() + "' is not valid: " + e.getMessage());
         }
-        return names.stream().map(grants.byCertificate::get).filter(Objects::nonNull).findFirst().orElse(new Grant(subject.getName(), Set.of()));
+        return names.stream()
+                .map(grants.byCertificate::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(new Grant(subject.getName(), Set.of()));
     }
 
     /** Collects grants. Invalid ones throw {@link IllegalArgumentException}. Not thread-safe. */
@@ -191,7 +211,8 @@ public final class AccessControl {
          */
         public Builder token(String name, String token, Set<Right> rights) {
             if (!TOKEN.matcher(token).matches()) {
-                throw new IllegalArgumentException("a token must have 16 to 1024 printable ASCII characters and no spaces");
+                throw new IllegalArgumentException(
+                        "a token must have 16 to 1024 printable ASCII characters and no spaces");
             }
             return grant(tokens, digest(token), name, rights);
         }
@@ -202,13 +223,15 @@ public final class AccessControl {
          * @param name its whole subject, such as {@code CN=billing,O=Shop}, or a DNS or URI subject alternative name
          */
         public Builder certificate(String name, Set<Right> rights) {
-            String key = name.matches("[^:]*=.*") ? new X500Principal(name).getName(X500Principal.CANONICAL) : "san:" + name;
+            String key =
+                    name.matches("[^:]*=.*") ? new X500Principal(name).getName(X500Principal.CANONICAL) : "san:" + name;
             return grant(certificates, key, name, rights);
         }
 
         private Builder grant(Map<String, Grant> grants, String key, String name, Set<Right> rights) {
             if (rights.isEmpty() || name.isBlank() || name.equals(Caller.ANONYMOUS)) {
-                throw new IllegalArgumentException("a grant needs at least one right, and a name other than 'anonymous'");
+                throw new IllegalArgumentException(
+                        "a grant needs at least one right, and a name other than 'anonymous'");
             }
             if (grants.putIfAbsent(key, new Grant(name, Set.copyOf(rights))) != null) {
                 throw new IllegalArgumentException("the credential of '" + name + "' is listed twice");
@@ -252,7 +275,9 @@ public final class AccessControl {
                 case "token/4" -> token(words[2], words[3], Right.parse(words[1]));
                 case "certificate/3" -> certificate(words[2], Right.parse(words[1]));
                 case "anonymous/2" -> anonymous(Right.parse(words[1]));
-                default -> throw new IllegalArgumentException("expected 'token RIGHTS NAME TOKEN', 'certificate RIGHTS NAME' or 'anonymous RIGHTS'");
+                default ->
+                    throw new IllegalArgumentException(
+                            "expected 'token RIGHTS NAME TOKEN', 'certificate RIGHTS NAME' or 'anonymous RIGHTS'");
             }
         }
 
@@ -264,7 +289,10 @@ public final class AccessControl {
 
         /** The access control with these grants. */
         public AccessControl build() {
-            return new AccessControl(new Grants(Map.copyOf(tokens), Map.copyOf(certificates), Set.copyOf(anonymous)), rule, Plaintext.LOOPBACK);
+            return new AccessControl(
+                    new Grants(Map.copyOf(tokens), Map.copyOf(certificates), Set.copyOf(anonymous)),
+                    rule,
+                    Plaintext.LOOPBACK);
         }
     }
 }

@@ -28,8 +28,13 @@ public record Caller(String name, Set<Right> rights, AccessControl.Rule rule) {
      */
     public void require(Set<Right> anyOf, int group) {
         if (anyOf.stream().noneMatch(right -> may(right, group))) {
-            String names = anyOf.stream().sorted().map(right -> right.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(" or "));
-            throw new HttpProblem(name.equals(ANONYMOUS) ? 401 : 403, "'" + name + "' lacks the " + names + " right for group " + group);
+            String names = anyOf.stream()
+                    .sorted()
+                    .map(right -> right.name().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(" or "));
+            throw new HttpProblem(
+                    name.equals(ANONYMOUS) ? 401 : 403,
+                    "'" + name + "' lacks the " + names + " right for group " + group);
         }
     }
 }

@@ -39,7 +39,9 @@ public record JdkExchange(HttpExchange exchange) implements Exchange {
 
     @Override
     public String path() {
-        String below = exchange.getRequestURI().getPath().substring(exchange.getHttpContext().getPath().length());
+        String below = exchange.getRequestURI()
+                .getPath()
+                .substring(exchange.getHttpContext().getPath().length());
         return below.startsWith("/") ? below : "/" + below;
     }
 

@@ -45,7 +45,8 @@ public record Response(int status, Map<String, String> headers, long length, Bod
     public static Response error(int status, String message) {
         StringBuilder json = new StringBuilder("{\"error\":\"");
         JsonStringEncoder.getInstance().quoteAsString(message, json);
-        Response response = of(status, "application/json", json.append("\"}\n").toString().getBytes(UTF_8));
+        Response response =
+                of(status, "application/json", json.append("\"}\n").toString().getBytes(UTF_8));
         return switch (status) {
             case 401 -> response.with("WWW-Authenticate", "Basic realm=\"balsa\""); // makes a browser ask for the token
             case 503 -> response.with("Retry-After", "1");

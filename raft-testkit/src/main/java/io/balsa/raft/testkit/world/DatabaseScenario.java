@@ -119,10 +119,8 @@ final class DatabaseScenario {
         }
 
         cluster.network().calm(); // only the next checkpoint makes up for a lost hash report, and none follows
-restartBeforeReport(victim);
-        cluster.insist(
-                node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)),
-                1, 2, 3);
+        restartBeforeReport(victim);
+        cluster.insist(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.pass(10 * LifecycleCluster.SECOND);
         require(isQuarantined(id), "a restart hid a divergence");
 

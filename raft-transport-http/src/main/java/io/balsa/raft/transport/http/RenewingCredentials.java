@@ -38,7 +38,8 @@ final class RenewingCredentials implements Supplier<Credentials> {
 
     private Credentials load() throws IOException {
         Credentials loaded = source.load();
-        Optional<String> invalid = CertificateWords.outsideValidity(loaded.chain().subList(0, 1));
+        Optional<String> invalid =
+                CertificateWords.outsideValidity(loaded.chain().subList(0, 1));
         if (invalid.isPresent()) {
             throw new IOException(invalid.get());
         }
