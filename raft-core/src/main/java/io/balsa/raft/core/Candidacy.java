@@ -155,7 +155,8 @@ final class Candidacy {
      * @return when it asks
      */
     long hurry(long deadlineNanos) {
-        if (!isFit() || isOnlyVoter()) {
+        // A replica that has just resumed may be overdue, and must not draw a whole new timeout.
+        if (!isFit() || isOnlyVoter() || core.nowNanos() - deadlineNanos >= 0) {
             return deadlineNanos;
         }
         hurries = true;

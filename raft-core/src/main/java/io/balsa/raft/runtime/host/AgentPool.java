@@ -170,6 +170,9 @@ final class AgentPool {
 
     /** Reports slow agents to their owners, and returns for how long all workers have been stuck. For one sampling thread. */
     long sampleStall(long nowNanos) {
+        if (firstTimerNanos <= nowNanos - originNanos) {
+            wakeWorker(); // the workers that knew of this timer may be blocked
+        }
         long stuckNanos = Long.MAX_VALUE;
         for (Worker worker : workers) {
             stuckNanos = Math.min(stuckNanos, worker.sample(nowNanos));

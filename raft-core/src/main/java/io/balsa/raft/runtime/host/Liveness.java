@@ -18,8 +18,11 @@ import java.util.random.RandomGenerator;
  * peer acknowledges them. Each side of a link has a random epoch; a new one, after a restart or an overflow of that list, wakes all
  * shared groups. A signal carries the epoch and the list's sequence number, so it cannot undo a later wake-up.
  *
+ * <p>A host also answers a peer that none of its groups lists, for as long as that peer needs the link. A joining or lagging replica
+ * may not know its leader's host, and that leader would otherwise stay quiescent without it.
+ *
  * <pre>
- *   beat:   epoch, time, echoed epoch, echoed time, echoed sequence, sequence (i64 each), draining (u8), groups (i32 each)
+ *   beat:   epoch, time, echoed epoch, echoed time, echoed sequence, sequence (i64 each), flags (u8), groups (i32 each)
  *   signal: epoch, sequence (i64 each), kind (u8), term, last index, round (i64 each)
  * </pre>
  */
@@ -28,6 +31,8 @@ final class Liveness {
     private static final int BEAT_BYTES = 6 * Long.BYTES + 1;
     private static final int SIGNAL_BYTES = 5 * Long.BYTES + 1;
     private static final int RETENTION_TIMEOUTS = 10;
+    private static final int DRAINING = 1;
+    private static final int NEEDS_LINK = 2;
     private static final List<Signal.Kind> KINDS =
             List.of(Signal.Kind.QUIESCE, Signal.Kind.ACKNOWLEDGE, Signal.Kind.WAKE, Signal.Kind.ABSENT);
 
@@ -41,6 +46,7 @@ final class Liveness {
         private long usedNanos = clock.nanoTime();
         private long contactNanos = usedNanos - timeoutNanos;
         private long goneNanos = contactNanos;
+        private boolean needed; // by this host, since the last beat
         private boolean live;
         private boolean draining;
     }
@@ -67,7 +73,9 @@ final class Liveness {
 
     /** Keeps a link to this peer. One that no group needs ends after a while. */
     synchronized void use(NodeId peer) {
-        link(peer).usedNanos = clock.nanoTime();
+        Link link = link(peer);
+        link.usedNanos = clock.nanoTime();
+        link.needed = true;
     }
 
     private Link link(NodeId peer) {
@@ -90,7 +98,8 @@ final class Liveness {
                 ByteBuffer beat = ByteBuffer.allocate(BEAT_BYTES + link.unacknowledged.size() * Integer.BYTES);
                 beat.putLong(link.epoch).putLong(nowNanos);
                 beat.putLong(link.peerEpoch).putLong(link.peerTime).putLong(link.peerSequence);
-                beat.putLong(link.sequence).put((byte) (draining ? 1 : 0));
+                beat.putLong(link.sequence).put((byte) ((draining ? DRAINING : 0) | (link.needed ? NEEDS_LINK : 0)));
+                link.needed = false;
                 link.unacknowledged.forEach(beat::putInt);
                 bundler.sendRecord(peer, Bundler.BEAT, Bundler.GROUP, beat.flip());
             }
@@ -98,8 +107,14 @@ final class Liveness {
     }
 
     synchronized void onBeat(NodeId peer, ByteBuffer beat) {
+        if (beat.remaining() < BEAT_BYTES) {
+            return;
+        }
+        if ((beat.get(beat.position() + BEAT_BYTES - 1) & NEEDS_LINK) != 0) {
+            link(peer).usedNanos = clock.nanoTime();
+        }
         Link link = links.get(peer);
-        if (link == null || beat.remaining() < BEAT_BYTES) {
+        if (link == null) {
             return;
         }
         long epoch = beat.getLong();
@@ -111,7 +126,7 @@ final class Liveness {
         }
         onEcho(peer, link, beat);
         long sequence = beat.getLong();
-        link.draining = beat.get() != 0;
+        link.draining = (beat.get() & DRAINING) != 0;
         for (int later = beat.remaining() / Integer.BYTES - 1; later >= 0; later--) {
             GroupTransport group = routes.get(beat.getInt());
             if (group != null && sequence - later > link.peerSequence) {

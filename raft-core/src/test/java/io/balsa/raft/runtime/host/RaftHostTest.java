@@ -230,6 +230,20 @@ final class RaftHostTest {
         assertThat(hosts.add(5, 1)).isEqualTo(10);
     }
 
+    @Test
+    @DisplayName("a learner that does not know the leader's host wakes the quiescent group")
+    void lateLearner() {
+        hosts.startThree(1);
+        hosts.leader(0).membership().addLearner(4, "host4").join();
+        hosts.awaitQuiescence();
+        long committed = hosts.leader(0).status().commitIndex();
+        Member follower = Hosts.member(hosts.leaderId(0) % 3 + 1);
+
+        RaftNode learner = hosts.start(4).join(0, List.of(follower)).join();
+
+        assertThat(learner.awaitApplied(committed)).succeedsWithin(Duration.ofSeconds(10));
+    }
+
     private static void assertRefused(CompletableFuture<?> request, Reason reason) {
         assertThatThrownBy(request::join)
                 .cause()
