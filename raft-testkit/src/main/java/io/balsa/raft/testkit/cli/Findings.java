@@ -33,6 +33,18 @@ final class Findings {
                 failure.seed());
     }
 
+    /** The same for multi-group hosts, whose runs cannot be shrunk. */
+    static String ofHosts(Failure failure) {
+        return String.format(
+                Locale.ROOT,
+                "VIOLATION in seed %d after %.6f simulated s%n  %s%n  to read it: %s replay --hosts --seed %d%n",
+                failure.seed(),
+                failure.simulatedNanos() / 1e9,
+                failure.violation().getMessage(),
+                Surroundings.COMMAND,
+                failure.seed());
+    }
+
     /** A run in one line. */
     static String line(ClusterRun.Result result) {
         return String.format(

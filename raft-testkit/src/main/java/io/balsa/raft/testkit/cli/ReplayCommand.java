@@ -7,6 +7,7 @@ import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.sweep.Verdict;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.HostRun;
 import io.balsa.raft.testkit.world.Story;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,6 +48,9 @@ final class ReplayCommand implements Callable<Integer> {
     @Option(names = "--mermaid", description = "Print the end of the trace as a sequence diagram instead.")
     private boolean mermaid;
 
+    @Option(names = "--hosts", description = "Replay a seed of sweep --hosts.")
+    private boolean hosts;
+
     @Option(
             names = "--last",
             paramLabel = "N",
@@ -62,6 +66,9 @@ final class ReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (hosts) {
+            return replayHosts();
+        }
         Optional<Scenario> scenario = what.file.map(ReplayCommand::read);
         Plan plan = scenario.map(Scenario::plan).orElseGet(() -> Plan.of(what.seed.orElse(0L)));
         PrintWriter out = spec.commandLine().getOut();
@@ -81,6 +88,19 @@ final class ReplayCommand implements Callable<Integer> {
             out.println("options: " + plan);
             out.println(Findings.line(result));
         }
+        out.flush();
+        return (result.violation().isPresent() ? Verdict.VIOLATION : Verdict.PASSED).exitCode();
+    }
+
+    private int replayHosts() {
+        if (what.seed.isEmpty() || mermaid) {
+            throw new IllegalArgumentException("--hosts needs --seed and does not support --mermaid");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        ClusterRun.Result result = new HostRun(what.seed.get(), Optional.of(new TextStory(out, messages))).run();
+        out.println("settings: " + result.plan().config());
+
+        out.println(Findings.line(result));
         out.flush();
         return (result.violation().isPresent() ? Verdict.VIOLATION : Verdict.PASSED).exitCode();
     }

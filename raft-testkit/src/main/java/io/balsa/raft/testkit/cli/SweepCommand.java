@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.sweep.Sweep;
 import io.balsa.raft.testkit.sweep.SweepResult;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.HostRun;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -46,6 +47,9 @@ final class SweepCommand implements Callable<Integer> {
     @Option(names = "--verbose", description = "Print a line for each seed.")
     private boolean verbose;
 
+    @Option(names = "--hosts", description = "Simulate multi-group hosts instead of standalone nodes.")
+    private boolean hosts;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -63,12 +67,13 @@ final class SweepCommand implements Callable<Integer> {
                 stopAtFirst,
                 minutes.map(TimeUnit.MINUTES::toNanos).orElse(Long.MAX_VALUE));
         out.printf(
-                "%d seeds from %d on, on %d threads (sweep --from %d --count %d)%n",
-                count, first, threads, first, count);
+                "%d seeds from %d on, on %d threads (sweep --from %d --count %d%s)%n",
+                count, first, threads, first, count, hosts ? " --hosts" : "");
         out.println(Surroundings.line());
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
-        SweepResult result = new Sweep(request, listener(out, progress)).run();
+        Sweep.Listener listener = listener(out, progress);
+        SweepResult result = (hosts ? new Sweep(request, HostRun::run, listener) : new Sweep(request, listener)).run();
         progress.clear();
         report(out, result);
         return result.verdict().exitCode();
@@ -89,7 +94,7 @@ final class SweepCommand implements Callable<Integer> {
             @Override
             public void onFailure(Failure failure) {
                 progress.clear();
-                out.print(Findings.of(failure));
+                out.print(hosts ? Findings.ofHosts(failure) : Findings.of(failure));
                 out.flush();
             }
 

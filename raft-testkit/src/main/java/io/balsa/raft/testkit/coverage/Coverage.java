@@ -12,6 +12,7 @@ public final class Coverage {
 
     private final Tally<Counter> counts = new Tally<>(COUNTERS);
     private final Tally<Mark> seen = new Tally<>(MARKS);
+    private final Tally<HostCounter> ofHosts = new Tally<>(HostCounter.values());
 
     /** Nothing counted yet. */
     public Coverage() {}
@@ -29,6 +30,11 @@ public final class Coverage {
         counts.add(counter, times);
     }
 
+    /** It happened once more, on a multi-group host. */
+    public void count(HostCounter counter) {
+        ofHosts.add(counter, 1);
+    }
+
     /** A thing of this kind happened. */
     public void see(Mark mark) {
         seen.add(mark, 1);
@@ -44,10 +50,21 @@ public final class Coverage {
         return seen.of(mark);
     }
 
+    /** How often it happened on multi-group hosts. */
+    public long of(HostCounter counter) {
+        return ofHosts.of(counter);
+    }
+
+    /** Whether these are runs of multi-group hosts, to which only the floors of {@link HostCounter} apply. */
+    public boolean isOfHosts() {
+        return of(HostCounter.RUNS) > 0;
+    }
+
     /** Adds what another run has counted. */
     public void add(Coverage other) {
         counts.addAll(other.counts);
         seen.addAll(other.seen);
+        ofHosts.addAll(other.ofHosts);
     }
 
     /** Everything that happened at all, in one line. */
@@ -100,6 +117,13 @@ public final class Coverage {
     /** Every counter with its bound for so many seeds, what cannot be seen, and what was never seen. */
     public String table(long seeds) {
         StringBuilder table = new StringBuilder();
+        if (isOfHosts()) {
+            for (HostCounter counter : HostCounter.values()) {
+                table.append(
+                        String.format("%-52s %12d   >= %d%n", counter.label(), of(counter), counter.floorFor(seeds)));
+            }
+            return table.toString();
+        }
         for (Counter counter : COUNTERS) {
             table.append(row(counter, seeds));
         }

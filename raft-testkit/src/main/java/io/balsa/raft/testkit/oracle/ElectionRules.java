@@ -79,11 +79,20 @@ final class ElectionRules {
             receive(core, received.message());
         } else if (input instanceof Input.PeerGone gone && core.leader().equals(Optional.of(gone.peer()))) {
             leaderGone = true;
+        } else if (input instanceof Input.Resumed resumed) {
+            core.leader().map(leader -> resumed.silentNanos().get(leader)).ifPresent(this::onHostContact);
         }
         fitness.onStep(core, input);
         timePassed = input instanceof Input.TimePassed;
         roleBefore = core.role();
         termBefore = core.currentTerm();
+    }
+
+    /** A quiescent follower's timer runs from the last contact with its leader's host, not from when it wakes. */
+    private void onHostContact(long silentNanos) {
+        long postponed = Math.max(0, nowNanos - silentNanos - heardNanos);
+        heardNanos += postponed;
+        latestDeadlineNanos += postponed;
     }
 
     /** The core wants this done. */
@@ -166,10 +175,12 @@ final class ElectionRules {
             // may
             // have been when more voters had a higher priority.
             latestDeadlineNanos = latest;
-        } else if (timePassed && !fitness.isOpen(core) && latest - latestDeadlineNanos > 0) {
+        } else if (timePassed
+                && (!fitness.isOpen(core) || core.awaitsElectionTurn())
+                && latest - latestDeadlineNanos > 0) {
             latestDeadlineNanos = latest; // it may have waited in vain, and waits on
         }
-        if (core.role() == RaftRole.FOLLOWER && timeIsKnown && view.readsAsked.isEmpty()) {
+        if (core.role() == RaftRole.FOLLOWER && timeIsKnown && view.readsAsked.isEmpty() && !core.isQuiescent()) {
             lookAtTimer(core, message, granted);
         }
     }

@@ -149,6 +149,11 @@ public final class SafetyOracle {
         view(id).isDamaged = true;
     }
 
+    /** A host is about to delete this replica. Any later store must begin with its term and vote (D1, D2). */
+    public void expectTombstone(NodeId id) {
+        view(id).keepsTombstone = true;
+    }
+
     /** Whether nobody has given back yet what the server has lost to damage. */
     public boolean isMending(NodeId id) {
         return view(id).store().isMending();

@@ -66,6 +66,7 @@ final class ServerView {
     RaftRole role = RaftRole.FOLLOWER;
     boolean isUp;
     boolean hasLived;
+    boolean keepsTombstone; // a new store inherits term and vote
     boolean isDamaged; // its disk has lost something, and nobody knows what
     LogPosition promised = LogPosition.ZERO; // up to where its disk had reached when it started, damaged or not
     boolean mayCampaign; // it has a vote, or had one before its last Ready

@@ -92,7 +92,11 @@ final class StartRules {
     }
 
     private void checkNew() {
-        boolean isNew = found.last() == covered() && state.votedFor().isEmpty();
+        if (view.keepsTombstone) {
+            checkState();
+        }
+        boolean isNew = found.last() == covered()
+                && (view.keepsTombstone || state.votedFor().isEmpty());
         if (view.hasLived && !isNew) {
             throw new Violation(
                     "D7", view.id + " restarts with a new store, in " + state + " with " + found.last() + " entries");

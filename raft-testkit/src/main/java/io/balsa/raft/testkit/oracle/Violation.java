@@ -27,4 +27,9 @@ public class Violation extends RuntimeException {
     public String invariant() {
         return invariant;
     }
+
+    /** The message without the invariant's name. */
+    public String detail() {
+        return String.valueOf(getMessage()).substring(invariant.length() + 2);
+    }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.sweep;
 
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.coverage.Mark;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,15 @@ public record SweepResult(
         List<String> shortfalls = new ArrayList<>();
         if (seeds == 0) {
             shortfalls.add("seeds: none was run");
+        }
+        if (coverage.isOfHosts()) {
+            for (HostCounter counter : HostCounter.values()) {
+                if (coverage.of(counter) < counter.floorFor(seeds)) {
+                    shortfalls.add(counter.label() + ": " + coverage.of(counter) + ", but should be at least "
+                            + counter.floorFor(seeds));
+                }
+            }
+            return shortfalls;
         }
         coverage.missing(seeds).forEach(missed -> shortfalls.add(missed.toString()));
         if (seeds >= LEAST_JUDGED) {

@@ -19,6 +19,13 @@ final class Causes {
         return Optional.empty();
     }
 
+    /** The violation behind a failure, or else A1, with the place where it happened. */
+    static Violation asViolation(Object where, Throwable cause) {
+        return violationIn(cause)
+                .map(found -> new Violation(found.invariant(), where + ": " + found.detail(), cause))
+                .orElseGet(() -> new Violation("A1", where + ": " + cause, cause));
+    }
+
     /** Whether its storage is why. */
     static boolean isOfDisk(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {

@@ -283,17 +283,5 @@ final class LifecycleCluster {
         public void onDelivered(Message message, int link, long sentNumber) {
             world.tell(Story.Passage.DELIVERED, message);
         }
-
-        @Override
-        public void onLost(Message message) {}
-
-        @Override
-        public void onRepeated(Message message) {}
-
-        @Override
-        public void onStopped(Message message) {}
-
-        @Override
-        public void onFirstStopped(Cut cut) {}
     }
 }

@@ -7,8 +7,8 @@ import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.testkit.plan.Decisions;
 import io.balsa.raft.testkit.plan.Fate;
+import io.balsa.raft.testkit.plan.Fates;
 import io.balsa.raft.testkit.plan.Weather;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Frame;
@@ -37,19 +37,19 @@ final class SimulatedNetwork {
          *
          * @param sentNumber counts the messages of a link in the order in which they were sent
          */
-        void onDelivered(Message message, int link, long sentNumber);
+        default void onDelivered(Message message, int link, long sentNumber) {}
 
         /** This was lost by chance. */
-        void onLost(Message message);
+        default void onLost(Message message) {}
 
         /** This is about to arrive once more. */
-        void onRepeated(Message message);
+        default void onRepeated(Message message) {}
 
         /** A cut stops this. */
-        void onStopped(Message message);
+        default void onStopped(Message message) {}
 
         /** This is the first message that a cut stops. */
-        void onFirstStopped(Cut cut);
+        default void onFirstStopped(Cut cut) {}
     }
 
     private static final String SCHEME = "simulated:";
@@ -62,7 +62,7 @@ final class SimulatedNetwork {
     private static final int BESIDE_RAFT = 64; // the first kind of message that is not Raft's, see NodeMessage
 
     private final World world;
-    private final Decisions decisions;
+    private final Fates fates;
     private final Watcher watcher;
     private final @Nullable End[] ends;
     private final long[] @Nullable [] sent; // by link and kind
@@ -76,9 +76,9 @@ final class SimulatedNetwork {
     private final boolean inOrder;
     private boolean fair;
 
-    SimulatedNetwork(World world, Decisions decisions, Weather weather, int servers, Watcher watcher) {
+    SimulatedNetwork(World world, Fates fates, Weather weather, int servers, Watcher watcher) {
         this.world = world;
-        this.decisions = decisions;
+        this.fates = fates;
         this.watcher = watcher;
         int links = (servers + 1) * MAX_SERVERS;
         ends = new End[servers + 1];
@@ -223,7 +223,7 @@ final class SimulatedNetwork {
             byKind = new long[KINDS];
             sent[link] = byKind;
         }
-        return decisions.fate(link, kind, ++byKind[kind < BESIDE_RAFT ? kind : kind - BESIDE_RAFT + KINDS / 2]);
+        return fates.fate(link, kind, ++byKind[kind < BESIDE_RAFT ? kind : kind - BESIDE_RAFT + KINDS / 2]);
     }
 
     /** Frames of other groups meet the same faults, but are neither decoded nor shown to the watcher. */

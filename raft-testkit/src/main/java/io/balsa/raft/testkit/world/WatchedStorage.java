@@ -4,22 +4,16 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
-import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.Scrub;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
-import io.balsa.raft.storage.SnapshotSource;
-import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Optional;
 
 /** A storage that tells what it found when it was opened, and what it has taken since. */
-final class WatchedStorage implements Storage {
+final class WatchedStorage extends ForwardingStorage {
 
     private final FileStorage storage;
     private final SimulatedServer server;
@@ -27,6 +21,7 @@ final class WatchedStorage implements Storage {
     private final Coverage coverage;
 
     WatchedStorage(FileStorage storage, SimulatedServer server, ServerWatcher watcher, Coverage coverage) {
+        super(storage);
         this.storage = storage;
         this.server = server;
         this.watcher = watcher;
@@ -36,22 +31,9 @@ final class WatchedStorage implements Storage {
     @Override
     public StoredState open(NodeIdentity identity, Membership founding) {
         StoredState found = storage.open(identity, founding);
-        long first = found.base().index() + 1;
-        long last = found.last().index();
-        List<EntryRun> runs = last < first ? List.of() : storage.read(first, last, Integer.MAX_VALUE);
-        watcher.onStart(server, found, runs);
+        watcher.onStart(server, found, entriesOf(found));
         storage.recovery().ifPresent(recovery -> watcher.onRecovered(server, recovery));
         return found;
-    }
-
-    @Override
-    public void deferSnapshotVerification(long appliedIndex) {
-        storage.deferSnapshotVerification(appliedIndex);
-    }
-
-    @Override
-    public void discardOnOpen(long storeId) {
-        storage.discardOnOpen(storeId);
     }
 
     @Override
@@ -67,11 +49,6 @@ final class WatchedStorage implements Storage {
     }
 
     @Override
-    public boolean hasRoom() {
-        return storage.hasRoom();
-    }
-
-    @Override
     public void sync() {
         server.whileDiskSyncs();
         storage.sync();
@@ -79,23 +56,8 @@ final class WatchedStorage implements Storage {
     }
 
     @Override
-    public List<EntryRun> read(long from, long to, int maxBytes) {
-        return storage.read(from, to, maxBytes);
-    }
-
-    @Override
-    public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
-        return storage.beginSnapshot(last, membershipIndex, membership);
-    }
-
-    @Override
     public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
         return new Receiving(storage.receiveSnapshot(announced), coverage);
-    }
-
-    @Override
-    public Optional<SnapshotSource> openSnapshot(LogPosition last) {
-        return storage.openSnapshot(last);
     }
 
     @Override
@@ -108,21 +70,6 @@ final class WatchedStorage implements Storage {
     public void compact(long index) {
         storage.compact(index);
         watcher.onCompacted(server, index);
-    }
-
-    @Override
-    public void checkIntact() {
-        storage.checkIntact();
-    }
-
-    @Override
-    public Scrub scrub() {
-        return storage.scrub();
-    }
-
-    @Override
-    public void close() {
-        storage.close();
     }
 
     /** Counts the writes after which the storage skips content that it already has. */

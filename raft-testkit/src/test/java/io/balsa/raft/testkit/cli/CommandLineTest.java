@@ -55,6 +55,16 @@ class CommandLineTest {
     }
 
     @Test
+    @DisplayName("sweeps and replays multi-group hosts")
+    void hosts() {
+        assertThat(run("sweep", "--hosts", "--from", "1", "--count", "1")).isZero();
+        assertThat(run("replay", "--hosts", "--seed", "1")).isZero();
+        assertThat(run("replay", "--hosts", "--seed", "1", "--mermaid")).isEqualTo(2);
+
+        assertThat(out.toString()).contains("--count 1 --hosts", "replicas quiesced", "group 1 on host");
+    }
+
+    @Test
     @DisplayName("begins a sweep at a random seed, and prints it")
     void drawsAStart() {
         run("sweep", "--count", "1");

@@ -98,7 +98,9 @@ class CoverageTest {
     void marksEveryKind() {
         List<String> kinds = new ArrayList<>();
         for (Class<?> input : Input.class.getPermittedSubclasses()) {
-            kinds.add(mark("INPUT", input.getSimpleName()));
+            if (input != Input.FromHost.class) { // HostCounter has a floor for each of these
+                kinds.add(mark("INPUT", input.getSimpleName()));
+            }
         }
         for (Class<?> notice : Notice.class.getPermittedSubclasses()) {
             kinds.add(mark("NOTICE", notice.getSimpleName()));

@@ -2,11 +2,12 @@ package io.balsa.raft.testkit.mutants;
 
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.HostRun;
 import java.util.function.LongFunction;
 
 /**
  * One seed of the simulation, tried with the classes that this class was loaded with. The only place that knows how a
- * simulation is begun.
+ * simulation is begun. A negative number stands for that seed of the multi-group hosts.
  */
 public final class ClusterTrial implements LongFunction<String> {
 
@@ -17,8 +18,7 @@ public final class ClusterTrial implements LongFunction<String> {
     @Override
     public String apply(long seed) {
         try {
-            return new ClusterRun(seed)
-                    .run()
+            return (seed < 0 ? HostRun.run(-seed) : new ClusterRun(seed).run())
                     .violation()
                     .map(ClusterTrial::verdict)
                     .orElse("");

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation in which it shows
- *   # needs: optional; a Fault, Act or Trait without which a seed is not worth running
+ *   # needs: optional; a Fault, Act or Trait without which a seed is not worth running, or HOSTS for multi-group runs
  * </pre>
  *
  * @param name number and short name; the numbers below 60 are those of the project's list of bugs that others have had
@@ -85,6 +85,12 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
 
     /** The seeds of a search: {@code from}, then those after it whose plan suits this mutant. */
     List<Long> seeds(long from, int count) {
+        if (of("needs").equals("HOSTS")) {
+            return LongStream.iterate(-Math.abs(from), seed -> seed - 1)
+                    .limit(count)
+                    .boxed()
+                    .toList();
+        }
         return LongStream.iterate(from, seed -> seed + 1)
                 .filter(seed -> seed == from || suits(seed))
                 .limit(count)

@@ -1,0 +1,120 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Weather;
+import io.balsa.raft.testkit.workload.Answers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The hosts, groups and clock of one {@link HostRun}. */
+final class HostCluster {
+
+    /** The election timeout of every plan, in nanoseconds. */
+    static final long TIMEOUT = 1_000_000_000L;
+
+    /** Allows for repeated split votes. */
+    static final long PATIENCE = 20 * TIMEOUT;
+
+    final Plan plan;
+    final World world;
+    final Draws draws;
+    final HostLinks links;
+    final SimulatedNetwork network;
+    final Coverage coverage = new Coverage();
+    final Answers answers = new Answers();
+    final List<SimulatedHost> hosts = new ArrayList<>();
+    final List<SimulatedGroup> groups = new ArrayList<>();
+    private @Nullable Violation violation;
+
+    HostCluster(Plan plan, Optional<Story> story) {
+        this.plan = plan;
+        draws = Draws.stream(plan.seed(), "hosts");
+        world = new World(Draws.stream(plan.seed(), "ties"), story);
+        links = new HostLinks(world, Draws.stream(plan.seed(), "links"));
+        int size = pick(List.of(3, 3, 4, 4, 5));
+        network = new SimulatedNetwork(world, links, Weather.FAIR, size, new SimulatedNetwork.Watcher() {});
+        for (int number = 1; number <= size; number++) {
+            hosts.add(new SimulatedHost(this, number));
+        }
+        // From 1, because the network decodes group 0 as a standalone node's.
+        for (int id = 1, count = 2 + draws.nextInt(4); id <= count; id++) {
+            List<SimulatedHost> voters = new ArrayList<>(hosts);
+            for (int wanted = id == 1 ? 3 : pick(List.of(1, 3, 3, 3, size)); voters.size() > wanted; ) {
+                voters.remove(pick(voters));
+            }
+            groups.add(new SimulatedGroup(this, id, voters));
+        }
+    }
+
+    <T> T pick(List<T> choices) {
+        return choices.get(draws.nextInt(choices.size()));
+    }
+
+    /** Records a failure inside a host, which would otherwise treat it as its own. The current step then throws it. */
+    void fail(Object where, Throwable cause) {
+        if (violation == null) {
+            violation = Causes.asViolation(where, cause);
+        }
+    }
+
+    void pass(long nanos) {
+        long end = world.in(nanos, () -> {}).timeNanos();
+        while (violation == null && world.isDueBy(end)) {
+            try {
+                world.step();
+            } catch (SimulatedDisk.PowerCut cut) {
+                world.tell("power", () -> "is cut");
+            }
+            hosts.forEach(SimulatedHost::crashIfDiskFailed);
+        }
+        if (violation != null) {
+            throw violation;
+        }
+    }
+
+    void await(String invariant, String what, long nanos, BooleanSupplier condition) {
+        for (long end = world.nowNanos() + nanos; !condition.getAsBoolean(); pass(TIMEOUT / 50)) {
+            if (world.nowNanos() > end) {
+                throw new Violation(
+                        invariant,
+                        "waited " + nanos / 1e9 + " s for " + what + "; "
+                                + groups.stream().map(SimulatedGroup::describe).toList());
+            }
+        }
+    }
+
+    /** Waits for a request that must succeed. */
+    <T> T finish(String what, CompletableFuture<T> request) {
+        await("G3", what, PATIENCE, request::isDone);
+        return request.join();
+    }
+
+    /** Ends all faults. Without any request, each group must then converge and become quiescent (G2). */
+    void settle() {
+        long lateNanos = links.heal();
+        hosts.forEach(host -> host.faults.calm());
+        hosts.forEach(SimulatedHost::repair);
+        pass(lateNanos + TIMEOUT / 2); // a returning host wakes its groups within a few beats
+        for (SimulatedHost host : hosts) {
+            await(
+                    "G5",
+                    "the log of " + host + " to shrink",
+                    PATIENCE,
+                    () -> host.logBytes() <= SimulatedHost.MAX_LOG_BYTES);
+        }
+        await(
+                "G2",
+                "all groups to converge and quiesce",
+                PATIENCE,
+                () -> groups.stream().allMatch(group -> group.isComplete() && group.isQuiescentOn(hosts)));
+        groups.forEach(group -> group.oracle.fullCheck());
+    }
+}

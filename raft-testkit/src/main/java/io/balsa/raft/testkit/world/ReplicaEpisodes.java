@@ -1,0 +1,135 @@
+package io.balsa.raft.testkit.world;
+
+import static io.balsa.raft.testkit.world.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.world.HostCluster.TIMEOUT;
+
+import io.balsa.raft.MembershipAdmin;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Episodes that delete and add replicas. */
+final class ReplicaEpisodes {
+
+    private final HostCluster cluster;
+    private final Draws draws;
+
+    ReplicaEpisodes(HostCluster cluster) {
+        this.cluster = cluster;
+        draws = cluster.draws;
+    }
+
+    /** Frames from and to the old replica arrive again after its deletion, and after its successor has joined (G4). */
+    void deleteAndRejoin() {
+        SimulatedGroup group = cluster.pick(
+                cluster.groups.stream().filter(each -> each.hosts.size() >= 3).toList());
+        SimulatedHost host = cluster.pick(group.hosts);
+        if (cluster.finish("a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
+            throw new Violation("G4", host + " deleted a replica that " + group + " counts on");
+        }
+        cluster.links.degrade(0, 0, 0.5);
+        group.insist(group.hosts, group::write);
+        boolean removed = draws.nextBoolean();
+        if (removed) {
+            change(group, members -> !members.contains(host.member.id()), admin -> admin.remove(host.number));
+        }
+        delete(group, host);
+        if (cluster.finish(
+                "a refusal",
+                host.runtime()
+                        .create(group.id, Membership.ofVoters(List.of(host.member)))
+                        .handle((node, refusal) -> refusal == null))) {
+            throw new Violation("G4", host + " bootstrapped the deleted " + group + " again");
+        }
+        group.insist(group.without(host), group::write);
+        cluster.pass(draws.logUniform(TIMEOUT / 100, 3 * TIMEOUT));
+        join(group, host);
+        if (draws.nextBoolean()) {
+            host.crash(); // the log still has the old replica's records
+            host.start();
+        }
+        if (removed) {
+            change(
+                    group,
+                    members -> members.contains(host.member.id()),
+                    admin -> admin.addLearner(host.number, host.member.address()));
+            promote(group, host);
+        }
+        cluster.coverage.count(HostCounter.REJOINS);
+    }
+
+    private void delete(SimulatedGroup group, SimulatedHost host) {
+        group.oracle.expectTombstone(host.member.id());
+        while (host.runtime().groups().contains(group.id)) {
+            cluster.world.tell(host, () -> "deletes " + group);
+            host.faults.cutPowerAfter(draws.nextBoolean() ? (int) draws.logUniform(1, 16) : 0);
+            CompletableFuture<Void> deletion = host.runtime().destroy(group.id);
+            cluster.await("G3", "a deletion", PATIENCE, () -> deletion.isDone() || !host.isUp());
+            if (host.isUp()) {
+                deletion.join();
+                if (draws.nextBoolean()) {
+                    host.crash();
+                }
+            }
+            host.repair();
+        }
+    }
+
+    /** A learner is added while its host cannot receive, and knows only one seed. It must catch up without traffic (G2). */
+    void joinLate() {
+        SimulatedGroup group = cluster.pick(cluster.groups);
+        List<SimulatedHost> outside = cluster.hosts.stream()
+                .filter(host -> !group.hosts.contains(host))
+                .toList();
+        if (outside.isEmpty()) {
+            deleteAndRejoin();
+            return;
+        }
+        SimulatedHost host = cluster.pick(outside);
+        cluster.hosts.forEach(peer -> cluster.links.cut(peer, host));
+        change(
+                group,
+                members -> members.contains(host.member.id()),
+                admin -> admin.addLearner(host.number, host.member.address()));
+        cluster.pass(2 * TIMEOUT);
+        if (draws.nextBoolean()) {
+            cluster.links.reconnect();
+            cluster.pass(TIMEOUT);
+        }
+        join(group, host);
+        cluster.pass(TIMEOUT);
+        cluster.links.reconnect();
+        group.hosts.add(host);
+        cluster.await(
+                "G2", "the learner on " + host + " to catch up", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+        promote(group, host);
+    }
+
+    private void join(SimulatedGroup group, SimulatedHost host) {
+        cluster.world.tell(host, () -> "joins " + group);
+        cluster.finish("a join", host.runtime().join(group.id, List.of(cluster.pick(group.without(host)).member)));
+    }
+
+    private void promote(SimulatedGroup group, SimulatedHost host) {
+        change(group, members -> members.isVoter(host.member.id()), admin -> admin.promote(host.number));
+    }
+
+    /** An attempt with an unknown outcome may have made the change. A write then commits it. */
+    private void change(
+            SimulatedGroup group,
+            Predicate<Membership> isMade,
+            Function<MembershipAdmin, CompletableFuture<?>> request) {
+        group.insist(
+                group.hosts,
+                leader -> isMade.test(leader.node.status().membership())
+                        ? group.write(leader)
+                        : request.apply(leader.node.membership()));
+        cluster.coverage.count(Counter.SIMPLE_CHANGES);
+    }
+}

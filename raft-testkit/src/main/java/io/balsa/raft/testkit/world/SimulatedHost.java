@@ -1,0 +1,307 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.host.HostParts;
+import io.balsa.raft.runtime.host.HostRuntime;
+import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.transport.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A real {@link HostRuntime} with its shared log on a simulated disk, across crashes and restarts. */
+final class SimulatedHost implements WorldScheduler.Host {
+
+    static final String CLUSTER = "simulated";
+
+    private static final int SEGMENT_BYTES = 4 << 10;
+    private static final int MAX_LIVE_BYTES = 2 * SEGMENT_BYTES;
+
+    /** As much garbage as live entries, three segments in use, and two for the unused ends of segments. */
+    static final int MAX_LOG_BYTES = 2 * MAX_LIVE_BYTES + 5 * SEGMENT_BYTES;
+
+    final HostCluster cluster;
+    final int number;
+    final Member member;
+    final ServerDisk faults;
+    private final Draws draws;
+    private final SimulatedDisk disk;
+    private final ServerClock clock;
+    private final HostParts.Limits limits;
+    private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
+    private final SortedMap<Integer, Long> dataByGroup =
+            new TreeMap<>(); // the store that the application's data belongs to
+    private final Set<Long> deletedStores = new TreeSet<>();
+
+    private WorldScheduler threads;
+    private @Nullable HostRuntime runtime;
+    private long pausedUntilNanos;
+    private boolean starting;
+    private int crashes;
+
+    SimulatedHost(HostCluster cluster, int number) {
+        this.cluster = cluster;
+        this.number = number;
+        member = LifecycleCluster.member(number);
+        draws = Draws.stream(cluster.plan.seed(), "host " + number);
+        faults = new ServerDisk(draws);
+        disk = new SimulatedDisk("disk of host " + number, faults);
+        int drift = cluster.plan.driftPpm();
+        clock = new ServerClock(
+                cluster.world, draws.between(-(1L << 40), 1L << 40), (int) draws.between(-drift, drift));
+        int dedicated = draws.nextInt(8);
+        limits = new HostParts.Limits(1 + draws.nextInt(2), 2, 1, 1 << draws.nextInt(4), group -> group == dedicated);
+        threads = new WorldScheduler(cluster.world, this);
+    }
+
+    boolean isUp() {
+        return runtime != null;
+    }
+
+    HostRuntime runtime() {
+        return Objects.requireNonNull(runtime, "the host is down");
+    }
+
+    Optional<SimulatedReplica> replica(SimulatedGroup group) {
+        return Optional.ofNullable(replicas.get(group.id)).filter(SimulatedReplica::isRunning);
+    }
+
+    int crashes() {
+        return crashes;
+    }
+
+    // --- lifecycle ---
+
+    void start() {
+        cluster.world.tell(this, () -> "starts");
+        HostStorage storage = SharedFileStorage.builder(disk)
+                .segmentBytes(SEGMENT_BYTES)
+                .maxLiveBytes(MAX_LIVE_BYTES)
+                .scrubBytesPerSecond(0)
+                .build();
+        HostParts parts = new HostParts(
+                CLUSTER,
+                member.id(),
+                storage,
+                cluster.network.transport(),
+                cluster.plan.config(),
+                this::build,
+                this::deleteData,
+                limits);
+        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), threads));
+        var unused = runtime.terminated()
+                .whenComplete(
+                        (done, cause) -> Optional.ofNullable(cause).ifPresent(failure -> onFailure(this, failure)));
+        starting = true;
+        try {
+            runtime().start();
+        } catch (StorageException | SimulatedDisk.PowerCut e) {
+            onFailure(this, e);
+        }
+        starting = false;
+        crashIfDiskFailed();
+        cluster.pass(0);
+    }
+
+    private NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams) {
+        SimulatedReplica replica =
+                new SimulatedReplica(this, cluster.groups.get(group - 1), initial, storage, transport, seams);
+        replicas.put(group, replica);
+        return replica.node;
+    }
+
+    /** Ends this host's faults, and restarts it or its stopped replicas. */
+    void repair() {
+        faults.calm();
+        disk.capacity(Long.MAX_VALUE);
+        cluster.pass(pausedUntilNanos - cluster.world.nowNanos());
+        if (!isUp()) {
+            start();
+        }
+        for (SimulatedGroup group : cluster.groups) {
+            if (runtime().groups().contains(group.id) && replica(group).isEmpty()) {
+                cluster.finish("a restart of " + group, runtime().restart(group.id));
+            }
+        }
+        if (!runtime().groups().equals(dataByGroup.keySet())) {
+            throw new Violation(
+                    "G4",
+                    this + " has the groups " + runtime().groups() + ", but application data of "
+                            + dataByGroup.keySet());
+        }
+    }
+
+    void pause(long nanos) {
+        cluster.world.tell(this, () -> "pauses for " + nanos / 1e9 + " s");
+        pausedUntilNanos = Math.max(pausedUntilNanos, cluster.world.nowNanos() + nanos);
+        cluster.hosts.forEach(peer -> cluster.network.clog(SimulatedNetwork.link(peer.number, number), nanos));
+    }
+
+    boolean isPaused() {
+        return pausedUntilNanos > cluster.world.nowNanos();
+    }
+
+    /** Ends the process. The peers' transports notice only if the machine keeps running. */
+    void crash() {
+        SimulatedDisk.Crash mode = draws.chance(0.3) ? SimulatedDisk.Crash.PROCESS_ONLY : CrashModes.any(draws);
+        cluster.world.tell(this, () -> "crashes: " + mode);
+        crashes++;
+        threads.kill();
+        threads = new WorldScheduler(cluster.world, this);
+        cluster.network.unplug(number);
+        replicas.keySet().forEach(group -> cluster.groups.get(group - 1).oracle.onCrash(member.id()));
+        replicas.clear();
+        runtime = null;
+        faults.restarted();
+        disk.crash(mode, draws);
+
+        if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
+            cluster.network.refuseFor(number);
+        }
+    }
+
+    /** The workers catch a power cut like any failure, so the rest of their pass has run on a dead disk. */
+    void crashIfDiskFailed() {
+        if (faults.isPowerless()) {
+            cluster.coverage.count(HostCounter.POWER_CUTS);
+        }
+        if (faults.isPowerless() || faults.hasHit()) {
+            crash();
+        }
+    }
+
+    // --- the shared log ---
+
+    void fillDisk() {
+        cluster.world.tell(this, () -> "has a full disk");
+        disk.capacity(disk.usedBytes());
+    }
+
+    long logBytes() {
+        long bytes = 0;
+        try {
+            for (String name : segments()) {
+                try (DiskFile file = disk.open(name)) {
+                    bytes += file.size();
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes;
+    }
+
+    /** Flips a bit of the log. Call it after a clean shutdown: otherwise a corrupt last batch looks like a torn one. */
+    void corruptLog() {
+        cluster.groups.stream()
+                .filter(group -> group.hosts.contains(this))
+                .forEach(group -> group.oracle.onDamaged(member.id()));
+        try {
+            String name = cluster.pick(segments());
+            try (DiskFile file = disk.open(name)) {
+                long offset = draws.logUniform(512, 511 + file.size()) - 512; // mostly early: the end may be unused
+
+                cluster.world.tell(this, () -> "has a flipped bit in " + name + " at " + offset);
+                ByteBuffer one = file.readAll(ByteBuffer.allocate(1), offset);
+                file.writeAll(one.put(0, (byte) (one.get(0) ^ 1)), offset);
+                file.force();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<String> segments() throws IOException {
+        return disk.list().stream().filter(name -> name.endsWith(".seg")).toList();
+    }
+
+    // --- checks ---
+
+    void onFailure(Object where, Throwable cause) {
+        boolean injected = (faults.isPowerless() || faults.hasHit())
+                && (cause instanceof SimulatedDisk.PowerCut || Causes.isOfDisk(cause));
+        if (!injected) {
+            cluster.fail(where, cause);
+        }
+    }
+
+    /** A store never outlives its application data, and a new one never inherits another's (G4). */
+    void onOpened(SimulatedGroup group, long storeId) {
+        if (deletedStores.contains(storeId)) {
+            throw new Violation("G4", "a deleted replica is back");
+        }
+        if (dataByGroup.computeIfAbsent(group.id, id -> storeId) != storeId) {
+            throw new Violation("G4", "a new store finds the application data of an earlier one");
+        }
+    }
+
+    private void deleteData(int group) {
+        try {
+            disk.list(); // an armed fault may hit here
+        } catch (IOException e) {
+            throw new StorageException("cannot delete the application's data", e);
+        }
+        Optional.ofNullable(dataByGroup.remove(group)).ifPresent(deletedStores::add);
+        if (starting) {
+            cluster.coverage.count(HostCounter.DELETIONS_RESUMED);
+        }
+    }
+
+    void onElectionTurn() {
+        cluster.coverage.count(HostCounter.ELECTION_TURNS);
+        long turns = replicas.values().stream()
+                .filter(SimulatedReplica::hasElectionTurn)
+                .count();
+        if (turns > limits.elections()) {
+            throw new Violation("G5", turns + " replicas may campaign, but the limit is " + limits.elections());
+        }
+    }
+
+    // --- time ---
+
+    @Override
+    public long cycleNanos(Agent agent) {
+        boolean computes = agent.name().startsWith("consensus")
+                || agent.name().startsWith("apply")
+                || agent.name().equals("beat");
+        return computes ? draws.between(1_000, 50_000) : draws.between(32_000, 64_000) << draws.nextInt(8);
+    }
+
+    @Override
+    public long frozenUntilNanos() {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public long worldNanos(long nanos) {
+        return clock.worldNanos(nanos);
+    }
+
+    @Override
+    public void onLate(Agent agent, long nanos) {}
+
+    @Override
+    public String toString() {
+        return "host " + number;
+    }
+}
