@@ -247,6 +247,9 @@ public sealed interface Input {
      */
     record Resumed(SortedMap<NodeId, Long> silentNanos) implements FromHost {}
 
+    /** Counts a beat of the peer's host, at this time, as contact for the election and CheckQuorum timers. */
+    record HostContact(NodeId peer, long nanos) implements FromHost {}
+
     /** Begins or ends the server's turn to start elections. A hosted server starts without one. */
     record ElectionsAllowed(boolean allowed) implements FromHost {}
 

@@ -256,6 +256,8 @@ public final class RaftCore implements Input.Handler {
             resumed.silentNanos().forEach((peer, silence) -> role.onHostContact(peer, nowNanos - silence));
         } else if (input instanceof Input.ElectionsAllowed turn) {
             candidacy.allow(turn.allowed());
+        } else if (input instanceof Input.HostContact contact) {
+            role.onHostContact(contact.peer(), contact.nanos());
         } else if (input instanceof Input.SpaceNeeded) {
             snapshots.dropTrailing();
         }

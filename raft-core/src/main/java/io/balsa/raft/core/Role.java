@@ -82,7 +82,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         return 0;
     }
 
-    /** A quiescent peer's host worked at this time. That restarts timers, but confirms no round and renews no promise. */
+    /** A peer's host worked at this time. That restarts timers, but confirms no round and renews no promise. */
     void onHostContact(NodeId peer, long nanos) {}
 
     void onProposed(Input.Proposed input) {

@@ -39,7 +39,7 @@ public final class RemoteCommand implements Callable<Integer> {
     private List<Integer> concurrency = List.of(1024, 1);
 
     @Option(names = "--payload", converter = Numbers.Natural.class, description = "Bytes per command.")
-    private int payloadBytes = 128;
+    private int payloadBytes = 256;
 
     @Mixin
     private RoundOptions times = new RoundOptions();

@@ -84,6 +84,9 @@ public interface Hosting {
     /** The time since the peer's host was last known to work. */
     long silentNanos(NodeId peer);
 
+    /** Whether replicas have recently waited long for a consensus thread. */
+    boolean isOverloaded();
+
     /** Reports that the replica is quiescent together with these peers, or awake if empty. */
     void onQuiescence(Optional<Set<NodeId>> peers);
 

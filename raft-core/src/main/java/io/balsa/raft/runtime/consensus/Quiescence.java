@@ -30,6 +30,7 @@ final class Quiescence {
     private final RaftCore core;
     private final Hosting host;
     private final Consumer<Input> step;
+    private final OverloadGrace grace;
     private final long idleNanos;
     private final long patienceNanos;
     private final SortedSet<NodeId> agreed = new TreeSet<>(); // the peers that are quiescent with this replica
@@ -47,6 +48,7 @@ final class Quiescence {
         this.core = core;
         this.host = host;
         this.step = step;
+        grace = new OverloadGrace(core, host, config.electionTimeout().toNanos(), step);
         idleNanos = config.heartbeatInterval().toNanos() * 3 / 2;
         patienceNanos = config.electionTimeout().toNanos() / 2;
     }
@@ -60,7 +62,9 @@ final class Quiescence {
     void beforeStep(Input input) {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
+            grace.beforeTime(nowNanos);
         } else if (input instanceof Input.Received received) {
+            grace.onMessage(received.message(), nowNanos);
             beforeMessage(received.message());
         } else if (!(input instanceof Input.Unreachable)) {
             resume(true);
@@ -109,7 +113,7 @@ final class Quiescence {
         if (!signals.isEmpty()) {
             signals.forEach(this::onSignal);
         }
-        boolean unanswered = !awaited.isEmpty() && nowNanos - offeredNanos >= patienceNanos;
+        boolean unanswered = !awaited.isEmpty() && nowNanos - offeredNanos >= patienceNanos();
         if (!settled
                 || unanswered
                 || signals.containsKey(core.self())
@@ -193,8 +197,12 @@ final class Quiescence {
         return new Signal(kind, core.currentTerm(), core.lastIndex(), core.heartbeatRound());
     }
 
+    private long patienceNanos() {
+        return host.isOverloaded() ? OverloadGrace.MAX_TIMEOUTS * patienceNanos : patienceNanos;
+    }
+
     long earlierDeadline(long deadlineNanos) {
-        long dueNanos = offeredNanos + patienceNanos;
+        long dueNanos = offeredNanos + patienceNanos();
         return !awaited.isEmpty() && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 

@@ -4,7 +4,6 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Queue;
@@ -32,11 +31,13 @@ final class AgentPool {
     private final long originNanos;
     private final List<Worker> workers = new ArrayList<>();
     private final Queue<PooledAgent> ready = new ConcurrentLinkedQueue<>();
-    private final NavigableSet<PooledAgent> timers = new TreeSet<>(
-            Comparator.comparingLong((PooledAgent agent) -> agent.timerNanos).thenComparingLong(agent -> agent.number));
+    private final NavigableSet<PooledAgent> timers = new TreeSet<>((one, other) -> one.timerNanos == other.timerNanos
+            ? Long.compare(one.number, other.number)
+            : Long.compare(one.timerNanos, other.timerNanos));
     private final AtomicLong numbers = new AtomicLong();
     private final ThreadLocal<Batch> batches = ThreadLocal.withInitial(Batch::new);
     private volatile long firstTimerNanos = Long.MAX_VALUE;
+    private volatile long lastSampleNanos; // a coarse clock
     private Consumer<Runnable> aroundPass = Runnable::run;
     private boolean joint;
     private @Nullable AgentPool longCycles;
@@ -49,6 +50,7 @@ final class AgentPool {
     AgentPool(String name, int size, Clock clock) {
         this.clock = clock;
         originNanos = clock.nanoTime();
+        lastSampleNanos = originNanos;
         for (int i = 1; i <= size; i++) {
             workers.add(new Worker(size == 1 ? name : name + "-" + i));
         }
@@ -79,6 +81,7 @@ final class AgentPool {
     }
 
     void enqueue(PooledAgent agent) {
+        agent.queuedNanos = lastSampleNanos;
         ready.add(agent);
         Batch batch = batches.get();
         if (batch.open) {
@@ -166,6 +169,14 @@ final class AgentPool {
 
     private long elapsedNanos() {
         return clock.nanoTime() - originNanos;
+    }
+
+    /** Whether more than a pass of agents is queued, the first since before the previous call. For one sampling thread. */
+    boolean sampleBacklog(long nowNanos) {
+        PooledAgent first = ready.peek();
+        boolean late = first != null && first.queuedNanos != lastSampleNanos;
+        lastSampleNanos = nowNanos;
+        return late && ready.size() > MAX_PASS;
     }
 
     /** Reports slow agents to their owners, and returns for how long all workers have been stuck. For one sampling thread. */

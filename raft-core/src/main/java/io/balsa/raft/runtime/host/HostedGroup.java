@@ -209,6 +209,11 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
+    public boolean isOverloaded() {
+        return host.workers().isOverloaded();
+    }
+
+    @Override
     public void onQuiescence(Optional<Set<NodeId>> peers) {
         quiescentWith = peers;
     }

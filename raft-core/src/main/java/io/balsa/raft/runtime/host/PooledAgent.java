@@ -33,6 +33,7 @@ final class PooledAgent implements AgentScheduler.Handle {
     final Owner owner;
     final long number;
     volatile long timerNanos = Long.MAX_VALUE; // written under the pool's timer lock
+    long queuedNanos; // published by the pool's queue
     private final AgentPool pool;
     private final AtomicInteger state = new AtomicInteger();
     private volatile boolean stopping;

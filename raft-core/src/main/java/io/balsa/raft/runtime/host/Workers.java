@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 /** A host's thread pools, one for each kind of agent, so that blocking work never delays consensus. */
 final class Workers {
 
+    /** A backlog counts for this many samples, three election timeouts, because the peers' replies lag behind it. */
+    private static final int OVERLOAD_SAMPLES = 30;
+
     final AgentPool consensus;
     final AgentPool log;
     final AgentPool load;
@@ -22,6 +25,8 @@ final class Workers {
     private final long maxSyncNanos;
     private volatile Optional<String> stall = Optional.empty();
     private volatile boolean diskStalled;
+    private volatile boolean overloaded;
+    private int overloadSamples;
 
     Workers(HostParts parts, Clock clock, Runnable flush) {
         HostParts.Limits limits = parts.limits();
@@ -72,6 +77,8 @@ final class Workers {
 
     /** Samples the workers, and returns whether the host can take part in consensus. For one thread. */
     boolean sample(long nowNanos) {
+        overloadSamples = consensus.sampleBacklog(nowNanos) ? OVERLOAD_SAMPLES : Math.max(0, overloadSamples - 1);
+        overloaded = overloadSamples > 0;
         Stream.concat(Stream.of(load, snapshot, restore), dedicated.stream())
                 .forEach(pool -> pool.sampleStall(nowNanos));
         boolean consensusStalled = consensus.sampleStall(nowNanos) >= thresholdNanos;
@@ -86,6 +93,10 @@ final class Workers {
 
     Optional<String> stall() {
         return stall;
+    }
+
+    boolean isOverloaded() {
+        return overloaded;
     }
 
     boolean isDiskStalled() {
