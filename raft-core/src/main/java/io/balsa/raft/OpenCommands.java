@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
-import java.util.NavigableMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class OpenCommands {
 
-    private final NavigableMap<Long, OpenCommand> open = new TreeMap<>();
+    private final Map<Long, OpenCommand> open = new LinkedHashMap<>(); // inserted in sequence order
     private long nextSequence;
 
     /** No commands, or those of an earlier life of the session. */
@@ -21,7 +22,9 @@ final class OpenCommands {
             throw new IllegalArgumentException("sequence numbers start at 1, not " + nextSequence);
         }
         this.nextSequence = nextSequence;
-        leftBehind.forEach((sequence, command) -> {
+        SortedMap<Long, byte[]> ascending = new TreeMap<>();
+        ascending.putAll(leftBehind);
+        ascending.forEach((sequence, command) -> {
             if (sequence < 1 || sequence >= nextSequence) {
                 throw new IllegalArgumentException("command " + sequence + " is not one of 1 to " + (nextSequence - 1));
             }
@@ -86,7 +89,7 @@ final class OpenCommands {
 
     /** The outcome of all commands up to this number is known. */
     synchronized long acknowledgedUpTo() {
-        return (open.isEmpty() ? nextSequence : open.firstKey()) - 1;
+        return (open.isEmpty() ? nextSequence : open.keySet().iterator().next()) - 1;
     }
 
     /** The number that the next command gets. */

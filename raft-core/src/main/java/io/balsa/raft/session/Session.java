@@ -17,6 +17,7 @@ final class Session {
     private long acknowledgedUpTo;
     private long keptBytes;
     private long nextLook;
+    private long highestKept; // spares a new command the look-up
     private long firstNewSequence = Long.MAX_VALUE; // the lowest one kept since takeChanges
 
     /** A session that was opened, and not used since. */
@@ -41,6 +42,7 @@ final class Session {
         this.lastUsed = other.lastUsed;
         this.acknowledgedUpTo = other.acknowledgedUpTo;
         this.keptBytes = other.keptBytes;
+        this.highestKept = other.highestKept;
     }
 
     /** This session as it is now, for any thread; what it keeps is copied when the session keeps something else. */
@@ -108,12 +110,13 @@ final class Session {
     /** What came out of the command with this number, unless it was not applied or was acknowledged. */
     @Nullable
     KeptResult kept(long sequence) {
-        return kept.get(sequence);
+        return sequence > highestKept ? null : kept.get(sequence);
     }
 
     void keep(long sequence, KeptResult result) {
         unshare();
         kept.put(sequence, result);
+        highestKept = Math.max(highestKept, sequence);
         firstNewSequence = Math.min(firstNewSequence, sequence);
         keptBytes += result.result().length;
     }

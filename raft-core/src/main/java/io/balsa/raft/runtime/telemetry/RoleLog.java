@@ -1,16 +1,12 @@
 package io.balsa.raft.runtime.telemetry;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.runtime.agent.NoticeAdapter;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,17 +16,9 @@ public final class RoleLog extends NoticeAdapter {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private final NodeIdentity identity;
-    private final Predicate<NodeId> reportedByHost;
-    private final Set<NodeId> unreported = new TreeSet<>();
     private Optional<RaftRole> lastRole = Optional.empty();
 
     public RoleLog(NodeIdentity identity) {
-        this(identity, peer -> false);
-    }
-
-    /** @param reportedByHost whether a multi-group host logs this peer's silence once for all groups */
-    public RoleLog(NodeIdentity identity, Predicate<NodeId> reportedByHost) {
-        this.reportedByHost = reportedByHost;
         this.identity = identity;
     }
 
@@ -74,13 +62,6 @@ public final class RoleLog extends NoticeAdapter {
 
     @Override
     public void onPeerSilence(Notice.PeerSilence notice) {
-        if (notice.silent() && reportedByHost.test(notice.peer())) {
-            unreported.add(notice.peer());
-            return;
-        }
-        if (unreported.remove(notice.peer()) && !notice.silent()) {
-            return;
-        }
         long millis = TimeUnit.NANOSECONDS.toMillis(notice.forNanos());
         if (notice.silent()) {
             LOG.warn(

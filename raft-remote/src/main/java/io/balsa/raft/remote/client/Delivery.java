@@ -12,7 +12,7 @@ import java.net.URI;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +46,8 @@ final class Delivery {
     private final Executor clientThread;
     private final Directory directory;
     private final Map<Integer, Target> targets = new HashMap<>();
-    private final Set<Operation> pending = new LinkedHashSet<>();
+    private final Map<Long, Operation> pending = new LinkedHashMap<>(); // by number: identity hashes are slow to make
+    private long operations;
     private int probes;
 
     Delivery(ClientSettings settings, Environment environment, Executor clientThread, Directory directory) {
@@ -58,8 +59,8 @@ final class Delivery {
 
     /** The future never completes within this call. */
     CompletableFuture<byte[]> submit(Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
-        Operation operation = new Operation(item, deadlineNanos, isWithdrawn);
-        pending.add(operation);
+        Operation operation = new Operation(++operations, item, deadlineNanos, isWithdrawn);
+        pending.put(operation.number, operation);
         enqueue(operation);
         return operation.result;
     }
@@ -123,7 +124,7 @@ final class Delivery {
 
     private void onReply(Link link, Operation operation, Reply reply) {
         if (reply.status() == Reply.Status.OK) {
-            pending.remove(operation);
+            pending.remove(operation.number);
             operation.result.complete(reply.payload());
             return;
         }
@@ -236,14 +237,14 @@ final class Delivery {
     }
 
     private void fail(Operation operation, RuntimeException failure) {
-        pending.remove(operation);
+        pending.remove(operation.number);
         operation.result.completeExceptionally(failure);
     }
 
     /** Enforces deadlines and ends backoffs. */
     void tick(long nowNanos) {
         boolean expired = false;
-        for (Operation operation : List.copyOf(pending)) {
+        for (Operation operation : List.copyOf(pending.values())) {
             if (nowNanos - operation.deadlineNanos >= 0 || operation.isWithdrawn.getAsBoolean()) {
                 expired = true;
                 fail(
@@ -268,7 +269,7 @@ final class Delivery {
     }
 
     void failAll() {
-        for (Operation operation : List.copyOf(pending)) {
+        for (Operation operation : List.copyOf(pending.values())) {
             fail(
                     operation,
                     operation.mayBeApplied()

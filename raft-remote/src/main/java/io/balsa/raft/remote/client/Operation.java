@@ -21,6 +21,7 @@ final class Operation {
         BACKING_OFF
     }
 
+    final long number;
     final Item item;
     final long deadlineNanos;
     final BooleanSupplier isWithdrawn;
@@ -37,7 +38,8 @@ final class Operation {
     @Nullable
     RequestRejectedException rejection;
 
-    Operation(Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
+    Operation(long number, Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
+        this.number = number;
         this.item = item;
         this.deadlineNanos = deadlineNanos;
         this.isWithdrawn = isWithdrawn;

@@ -39,6 +39,6 @@ class LinkBatchingTest {
 
     private void enqueue(int group, int count) {
         IntStream.range(0, count)
-                .forEach(i -> link.enqueue(new Operation(Item.session(group, new byte[8]), 0, () -> false)));
+                .forEach(i -> link.enqueue(new Operation(0, Item.session(group, new byte[8]), 0, () -> false)));
     }
 }
