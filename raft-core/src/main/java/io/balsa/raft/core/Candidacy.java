@@ -8,6 +8,7 @@ import java.util.Optional;
 final class Candidacy {
 
     private static final int MOST_WAITS = 3;
+    private static final int CROWDED_DOUBLINGS = 2;
     private static final int MOST_QUESTIONS = 16; // in an election timeout, by who is in a hurry
     private static final int MOST_DOUBLINGS = 4; // of the pause between them: then it is an election timeout
 
@@ -218,7 +219,9 @@ final class Candidacy {
         long timeout = core.settings().electionTimeoutNanos();
         int waits = hasTried ? 0 : log.membership().prioritiesAbove(core.self(), MOST_WAITS);
         if (isInHurry()) {
-            return drawPause((timeout / MOST_QUESTIONS) << defeats, hasTried ? 1 : waits);
+            return drawPause(
+                    (timeout / MOST_QUESTIONS) << (core.isCrowded() ? Math.max(defeats, CROWDED_DOUBLINGS) : defeats),
+                    hasTried ? 1 : waits);
         }
         return core.nowNanos() + timeout * (1 + waits) + core.random().nextLong(timeout);
     }

@@ -250,6 +250,9 @@ public sealed interface Input {
     /** Counts a beat of the peer's host, at this time, as contact for the election and CheckQuorum timers. */
     record HostContact(NodeId peer, long nanos) implements FromHost {}
 
+    /** While many of the host's groups are awake, heartbeats and repeated pre-votes are spaced further apart. */
+    record Crowded(boolean crowded) implements FromHost {}
+
     /** Begins or ends the server's turn to start elections. A hosted server starts without one. */
     record ElectionsAllowed(boolean allowed) implements FromHost {}
 

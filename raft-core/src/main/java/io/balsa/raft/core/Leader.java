@@ -127,7 +127,7 @@ final class Leader extends Role {
 
     private void sendHeartbeats() {
         round++;
-        heartbeatDeadlineNanos = core.nowNanos() + core.settings().heartbeatIntervalNanos();
+        heartbeatDeadlineNanos = core.nowNanos() + core.heartbeatIntervalNanos();
         lease.roundBegins(round, core.nowNanos());
         replicator.roundBegins(round);
         for (Progress follower : replicator.followers()) {

@@ -42,6 +42,7 @@ public final class RaftCore implements Input.Handler {
     private boolean hardStateUnwritten;
     private Role role;
     private boolean quiescent;
+    private boolean crowded;
     private long nowNanos;
     private long lastNumber; // of the Ready that was taken last
 
@@ -226,6 +227,16 @@ public final class RaftCore implements Input.Handler {
         return quiescent;
     }
 
+    /** See {@link Input.Crowded}. */
+    public boolean isCrowded() {
+        return crowded;
+    }
+
+    /** Even a crowded host sends two heartbeats within an election timeout, with time to spare. */
+    long heartbeatIntervalNanos() {
+        return Math.max(settings.heartbeatIntervalNanos(), crowded ? settings.electionTimeoutNanos() * 2 / 5 : 0);
+    }
+
     /** Whether nothing waits for a timer. A leader needs a quorum among these followers, and all of them up to date. */
     public boolean canQuiesce(Set<NodeId> followers) {
         return log.commitIndex() == log.lastIndex()
@@ -258,6 +269,8 @@ public final class RaftCore implements Input.Handler {
             candidacy.allow(turn.allowed());
         } else if (input instanceof Input.HostContact contact) {
             role.onHostContact(contact.peer(), contact.nanos());
+        } else if (input instanceof Input.Crowded host) {
+            crowded = host.crowded();
         } else if (input instanceof Input.SpaceNeeded) {
             snapshots.dropTrailing();
         }

@@ -229,8 +229,7 @@ final class Replicator {
         }
         follower.confirm(reply.round(), reply.boundNanos() >= core.settings().electionTimeoutNanos());
         follower.observe(log.lastIndex(), core.nowNanos());
-        boolean longQuiet = core.nowNanos() - follower.lastExchangeNanos()
-                >= core.settings().heartbeatIntervalNanos();
+        boolean longQuiet = core.nowNanos() - follower.lastExchangeNanos() >= core.heartbeatIntervalNanos();
         if (longQuiet && follower.answersNothing()) {
             if (log.covers(follower.nextIndex() - 1)) {
                 send(follower, List.of());

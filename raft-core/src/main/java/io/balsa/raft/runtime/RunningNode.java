@@ -231,18 +231,7 @@ public final class RunningNode implements Transport.Receiver {
         Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
         StallLog stallLog = new StallLog(identity, config.maxSyncDelay().toNanos());
         ConsensusMonitor monitor = new ConsensusMonitor(
-                core,
-                peers,
-                status,
-                members,
-                leaders,
-                new RoleLog(
-                        identity,
-                        peer -> seams.hosting()
-                                .filter(host -> !host.isLive(peer))
-                                .isPresent()),
-                stallLog,
-                watchdog);
+                core, peers, status, members, leaders, new RoleLog(identity, seams.hosting()), stallLog, watchdog);
         ReadyDispatcher dispatcher =
                 new ReadyDispatcher(sender, log, loader, snapshots, apply, leadership, requests, monitor);
         return new ConsensusAgent(

@@ -87,6 +87,9 @@ public interface Hosting {
     /** Whether replicas have recently waited long for a consensus thread. */
     boolean isOverloaded();
 
+    /** Whether so many replicas are awake that their heartbeats would take much of a core. */
+    boolean isCrowded();
+
     /** Reports that the replica is quiescent together with these peers, or awake if empty. */
     void onQuiescence(Optional<Set<NodeId>> peers);
 

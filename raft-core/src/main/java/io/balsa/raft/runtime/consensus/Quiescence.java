@@ -63,9 +63,16 @@ final class Quiescence {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
             grace.beforeTime(nowNanos);
+            if (host.isCrowded() != core.isCrowded()) {
+                step.accept(new Input.Crowded(!core.isCrowded()));
+            }
         } else if (input instanceof Input.Received received) {
             grace.onMessage(received.message(), nowNanos);
             beforeMessage(received.message());
+        } else if (input instanceof Input.PeerGone gone) {
+            if (core.leader().filter(gone.peer()::equals).isPresent()) {
+                resume(true);
+            }
         } else if (!(input instanceof Input.Unreachable)) {
             resume(true);
         }
@@ -144,6 +151,11 @@ final class Quiescence {
     private void onFollowerSignal(NodeId follower, Signal signal) {
         if (signal.equals(position(Signal.Kind.ACKNOWLEDGE)) && awaited.remove(follower)) {
             agreed.add(follower);
+            publish();
+        } else if (agreed.contains(follower) && !host.isLive(follower)) {
+            // Sleeps on if a quorum remains, which leaves the CPU to the groups that have lost their leader.
+            step.accept(new Input.HostContact(follower, nowNanos - host.silentNanos(follower)));
+            agreed.remove(follower);
             publish();
         } else if (signal.kind() != Signal.Kind.ABSENT || participants().contains(follower)) {
             resume(true);

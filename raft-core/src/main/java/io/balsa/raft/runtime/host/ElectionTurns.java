@@ -20,6 +20,7 @@ final class ElectionTurns {
     private final Set<HostedGroup> retries = new LinkedHashSet<>();
     private boolean started;
     private boolean retryNext;
+    private int retrying; // of those whose turn it is
 
     ElectionTurns(int limit, long turnNanos, Clock clock) {
         this.limit = limit;
@@ -38,6 +39,7 @@ final class ElectionTurns {
         first.remove(group);
         retries.remove(group);
         if (turns.remove(group) != null) {
+            retrying -= group.missedTurn ? 1 : 0;
             group.missedTurn = false;
             group.setTurn(false);
             grant();
@@ -51,6 +53,7 @@ final class ElectionTurns {
         turns.entrySet().removeIf(turn -> {
             boolean over = nowNanos - turn.getValue() >= turnNanos;
             if (over) {
+                retrying -= turn.getKey().missedTurn ? 1 : 0;
                 turn.getKey().missedTurn = true;
                 turn.getKey().setTurn(false);
             }
@@ -61,13 +64,12 @@ final class ElectionTurns {
 
     private void grant() {
         while (started && turns.size() < limit && waiting() > 0) {
-            long retrying = first.isEmpty() || retries.isEmpty()
-                    ? 0
-                    : turns.keySet().stream().filter(group -> group.missedTurn).count();
-            retryNext = !retryNext && 2 * retrying < limit;
+
+            retryNext = !retryNext && (first.isEmpty() || retries.isEmpty() || 2 * retrying < limit);
             Set<HostedGroup> queue = first.isEmpty() || (retryNext && !retries.isEmpty()) ? retries : first;
             HostedGroup next = queue.iterator().next();
             queue.remove(next);
+            retrying += next.missedTurn ? 1 : 0;
             turns.put(next, clock.nanoTime());
             next.setTurn(true);
         }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class HostedGroup implements Hosting {
     private final GroupTransport transport;
     private final Storage storage;
     private final Budgets budgets;
+    private final AtomicBoolean awake = new AtomicBoolean();
     private final AtomicInteger runningAgents = new AtomicInteger();
     private volatile @Nullable PooledAgent consensus;
     private volatile @Nullable AgentPool ownPool;
@@ -74,6 +76,7 @@ final class HostedGroup implements Hosting {
         PooledAgent handle = pool.add(agent, new Lifecycle(onFailure));
         if (agent.name().equals("consensus")) {
             consensus = handle;
+            countAwake(true);
         }
         return handle;
     }
@@ -142,6 +145,7 @@ final class HostedGroup implements Hosting {
     /** Returns what the replica holds, when it is closed. */
     void release() {
         budgets.detach();
+        countAwake(false);
         host.elections().release(this);
         AgentGroup thread = ownThread;
         if (thread != null) {
@@ -214,8 +218,20 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
+    public boolean isCrowded() {
+        return host.workers().isCrowded();
+    }
+
+    private void countAwake(boolean now) {
+        if (awake.compareAndSet(!now, now)) {
+            host.workers().awakeReplicas.addAndGet(now ? 1 : -1);
+        }
+    }
+
+    @Override
     public void onQuiescence(Optional<Set<NodeId>> peers) {
         quiescentWith = peers;
+        countAwake(peers.isEmpty());
     }
 
     boolean isQuiescent() {

@@ -6,6 +6,7 @@ import io.balsa.raft.runtime.agent.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** A host's thread pools, one for each kind of agent, so that blocking work never delays consensus. */
@@ -14,6 +15,9 @@ final class Workers {
     /** A backlog counts for this many samples, three election timeouts, because the peers' replies lag behind it. */
     private static final int OVERLOAD_SAMPLES = 30;
 
+    private static final int CROWD = 128;
+
+    final AtomicInteger awakeReplicas = new AtomicInteger();
     final AgentPool consensus;
     final AgentPool log;
     final AgentPool load;
@@ -93,6 +97,10 @@ final class Workers {
 
     Optional<String> stall() {
         return stall;
+    }
+
+    boolean isCrowded() {
+        return awakeReplicas.get() > CROWD;
     }
 
     boolean isOverloaded() {

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
+import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NoticeAdapter;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -16,9 +17,16 @@ public final class RoleLog extends NoticeAdapter {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private final NodeIdentity identity;
+    private final boolean logsSilence;
     private Optional<RaftRole> lastRole = Optional.empty();
 
     public RoleLog(NodeIdentity identity) {
+        this(identity, Optional.empty());
+    }
+
+    /** A host logs a silent peer itself, once for all groups. */
+    public RoleLog(NodeIdentity identity, Optional<Hosting> hosting) {
+        this.logsSilence = hosting.isEmpty();
         this.identity = identity;
     }
 
@@ -62,6 +70,9 @@ public final class RoleLog extends NoticeAdapter {
 
     @Override
     public void onPeerSilence(Notice.PeerSilence notice) {
+        if (!logsSilence) {
+            return;
+        }
         long millis = TimeUnit.NANOSECONDS.toMillis(notice.forNanos());
         if (notice.silent()) {
             LOG.warn(

@@ -53,6 +53,24 @@ final class RaftHostTest {
     }
 
     @Test
+    @DisplayName("a crowded host elects, commits in every group at once and becomes quiescent again")
+    void crowd() {
+        hosts.config.electionTimeout(Duration.ofSeconds(1)).heartbeatInterval(Duration.ofMillis(100));
+        hosts.startThree(150);
+
+        var results = hosts.running.values().stream()
+                .flatMap(host -> host.groups().stream().map(host::group))
+                .filter(node -> node.status().isLeader())
+                .map(node -> node.propose(new byte[] {3}))
+                .toList();
+
+        assertThat(results)
+                .hasSize(150)
+                .allSatisfy(result -> assertThat(result.join().result()).containsExactly(3));
+        hosts.awaitQuiescence();
+    }
+
+    @Test
     @DisplayName("an idle group sends nothing, stays healthy and wakes for a follower's read")
     void quiescence() {
         hosts.startThree(1);

@@ -161,7 +161,7 @@ final class SimulatedReplica implements Probe {
             if (turn.allowed()) {
                 host.onElectionTurn();
             }
-        } else {
+        } else if (input instanceof Input.Quiesced || input instanceof Input.Resumed) {
             quiescent = input instanceof Input.Quiesced;
             cluster.coverage.count(quiescent ? HostCounter.QUIESCED : HostCounter.RESUMED);
         }
