@@ -83,6 +83,7 @@ class BranchCoverageTest {
             LongFunction<String> trial = loader.trial(ClusterTrial.class);
             for (long seed = FROM; seed < FROM + SEEDS; seed++) {
                 assertThat(trial.apply(seed)).as("seed %d", seed).isEmpty();
+                assertThat(trial.apply(-seed)).as("host seed %d", seed).isEmpty();
             }
         }
     }
