@@ -116,8 +116,11 @@ public final class ThreadScheduler implements AgentScheduler {
             parked = true;
             if (!agent.hasWork() && !stopped) {
                 clearInterrupt();
+                // Read before the agent's clock, and after it in isDueWhileParked: an unchanged deadline never looks
+                // earlier.
+                long nowNanos = System.nanoTime();
                 long nanos = agent.nanosToDeadline();
-                parkedUntilNanos = nanos == Long.MAX_VALUE ? nanos : System.nanoTime() + nanos;
+                parkedUntilNanos = nanos == Long.MAX_VALUE ? nanos : nowNanos + nanos;
                 turn.unlock();
                 if (parked) { // otherwise it was woken, and a lock inside the agent may have used up the permit
                     park(nanos);

@@ -28,6 +28,7 @@ class ThreadSchedulerTest {
     private static final class Worker extends AbstractAgent {
         final Inbox<Runnable> tasks = new Inbox<>();
         volatile Runnable atDeadline = () -> {};
+        volatile Runnable afterClockRead = () -> {};
         final AtomicInteger cycles = new AtomicInteger();
         final AtomicInteger stops = new AtomicInteger();
         final AtomicInteger atWork = new AtomicInteger();
@@ -75,7 +76,9 @@ class ThreadSchedulerTest {
 
         @Override
         public long nanosToDeadline() {
-            return deadlineNanos == Long.MAX_VALUE ? deadlineNanos : Math.max(0, deadlineNanos - System.nanoTime());
+            long nowNanos = System.nanoTime();
+            afterClockRead.run();
+            return deadlineNanos == Long.MAX_VALUE ? deadlineNanos : Math.max(0, deadlineNanos - nowNanos);
         }
 
         @Override
@@ -194,6 +197,35 @@ class ThreadSchedulerTest {
 
         await().atMost(PATIENCE).until(() -> inTime.get() != null);
         assertThat(inTime.get()).isNotEqualTo(Thread.currentThread());
+    }
+
+    @Test
+    @DisplayName("stays parked when a lent thread leaves its deadline unchanged")
+    void unchangedDeadline() {
+        Thread lender = Thread.currentThread();
+        AtomicInteger ownReads = new AtomicInteger();
+        worker.afterClockRead = () -> {
+            if (!Thread.currentThread().equals(lender)) {
+                ownReads.incrementAndGet();
+                for (long begin = System.nanoTime(); System.nanoTime() - begin < 200_000; ) {
+                    Thread.onSpinWait(); // a slow return must not make the deadline look later
+                }
+            }
+        };
+        worker.setDeadline(TimeUnit.HOURS.toNanos(1));
+        start(IdleStrategy.PARK);
+        await().atMost(PATIENCE).until(() -> threadState() == Thread.State.TIMED_WAITING);
+        Thread own = worker.thread;
+        ownReads.set(0);
+
+        for (int i = 0; i < 20; i++) {
+            worker.lend(() -> {});
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(2))
+                    .until(() -> own.getState() == Thread.State.TIMED_WAITING);
+        }
+
+        assertThat(ownReads).as("parking may end spuriously, but not each time").hasValueLessThan(10);
     }
 
     @Test
