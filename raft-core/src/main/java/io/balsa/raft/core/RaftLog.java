@@ -316,10 +316,10 @@ final class RaftLog {
     Optional<SnapshotInfo> takeUninstalled(long number) {
         Optional<SnapshotInfo> taken = uninstalled;
         uninstalled = Optional.empty();
-        taken.ifPresent(info -> {
-            writes.add(new Write(number, info.index()));
+        if (taken.isPresent()) {
+            writes.add(new Write(number, taken.get().index()));
             installedBy = number;
-        });
+        }
         return taken;
     }
 

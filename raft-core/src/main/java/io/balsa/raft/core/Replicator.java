@@ -156,8 +156,8 @@ final class Replicator {
                 new AppendEntries(core.currentTerm(), core.self(), follower.id(), previous, runs, log.commitIndex());
         core.send(request);
         long bytes = 0;
-        for (EntryRun run : runs) {
-            bytes += run.sizeBytes();
+        for (int i = 0; i < runs.size(); i++) {
+            bytes += runs.get(i).sizeBytes();
         }
         follower.sent(request.lastIndex(), bytes);
         follower.exchanged(core.nowNanos());

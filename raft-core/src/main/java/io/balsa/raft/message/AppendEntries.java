@@ -19,7 +19,8 @@ public record AppendEntries(
     public AppendEntries {
         runs = List.copyOf(runs);
         LogPosition last = previous;
-        for (EntryRun run : runs) {
+        for (int i = 0; i < runs.size(); i++) {
+            EntryRun run = runs.get(i);
             if (run.firstIndex() != last.index() + 1 || run.term() < last.term() || run.term() > term) {
                 throw new IllegalArgumentException(run + " cannot follow " + last + " in term " + term);
             }

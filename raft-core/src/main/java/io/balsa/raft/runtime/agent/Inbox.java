@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.agent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +32,34 @@ public final class Inbox<T> {
         return latest.get() == null;
     }
 
+    /** Moves all items to the end of a queue. A single item needs no list. */
+    public void drainTo(Queue<? super T> queue) {
+        Node<T> node = detach();
+        if (node == null) {
+            return;
+        }
+        if (node.count == 1) {
+            queue.add(node.item);
+        } else {
+            queue.addAll(inOrder(node));
+        }
+    }
+
     public List<T> takeAll() {
-        Node<T> node = latest.get() == null ? null : latest.getAndSet(null);
+        Node<T> node = detach();
         if (node == null) {
             return List.of();
         }
-        if (node.count == 1) {
-            return List.of(node.item);
-        }
-        List<T> items = new ArrayList<>(node.count);
-        for (; node != null; node = node.earlier) {
+        return node.count == 1 ? List.of(node.item) : inOrder(node);
+    }
+
+    private @Nullable Node<T> detach() {
+        return latest.get() == null ? null : latest.getAndSet(null);
+    }
+
+    private static <T> List<T> inOrder(Node<T> last) {
+        List<T> items = new ArrayList<>(last.count);
+        for (Node<T> node = last; node != null; node = node.earlier) {
             items.add(node.item);
         }
         Collections.reverse(items);

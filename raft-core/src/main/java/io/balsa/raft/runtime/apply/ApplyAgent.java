@@ -229,9 +229,7 @@ public final class ApplyAgent extends AbstractAgent {
         int work = completions.isEmpty() ? 0 : completions.runAll(activity::step);
         // Read the commit index first: the futures of all entries up to it are then queued.
         long commitIndex = committed.commitIndex();
-        if (!committedBatches.isEmpty()) {
-            batches.addAll(committedBatches.takeAll());
-        }
+        committedBatches.drainTo(batches);
         queueReads();
         if (stopped) {
             return work; // abandoned during a callback
@@ -639,7 +637,7 @@ public final class ApplyAgent extends AbstractAgent {
 
         /** Runs each queued completion once and returns their number. */
         int runAll(Runnable afterEach) {
-            taken.addAll(arrived.takeAll());
+            arrived.drainTo(taken);
             int count = 0;
             for (Runnable execute = taken.poll(); execute != null; execute = taken.poll()) {
                 execute.run();

@@ -37,7 +37,8 @@ public final class CommittedEntries {
      * @param runs the last of the newly committed entries, see {@link io.balsa.raft.core.Ready#committed}
      */
     public void commit(long commitIndex, List<EntryRun> runs) {
-        for (EntryRun run : runs) {
+        for (int i = 0; i < runs.size(); i++) {
+            EntryRun run = runs.get(i);
             if (!budget.tryReserve(run.sizeBytes())) {
                 break; // a gap is filled in order, so there is no use for what comes after it
             }
@@ -63,9 +64,7 @@ public final class CommittedEntries {
 
     /** Frees the applied parts, which an idle node would otherwise keep. Called by the apply agent. */
     void releaseBefore(long index) {
-        if (!queued.isEmpty()) {
-            waiting.addAll(queued.takeAll());
-        }
+        queued.drainTo(waiting);
         while (!waiting.isEmpty() && waiting.peek().lastIndex < index) {
             budget.release(waiting.remove().run.sizeBytes());
         }

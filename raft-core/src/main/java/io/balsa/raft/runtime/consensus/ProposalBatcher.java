@@ -73,8 +73,8 @@ final class ProposalBatcher {
             sinceNanos = nowNanos;
         }
         commands += arrived.size();
-        for (Proposal proposal : arrived) {
-            bytes += proposal.command().length;
+        for (int i = 0; i < arrived.size(); i++) {
+            bytes += arrived.get(i).command().length;
         }
         refillTarget = refill.target(nowNanos);
         awaitCompletion(isEnough() ? 0 : lastIndex);

@@ -54,7 +54,9 @@ public final class ReadyDispatcher {
         loader.compactingTo(core.baseIndex());
         write(ready, nowNanos); // before the messages, because the disk takes longest
         if (!ready.messages().isEmpty()) {
-            ready.messages().forEach(sender::send);
+            for (int i = 0; i < ready.messages().size(); i++) {
+                sender.send(ready.messages().get(i));
+            }
             sender.flush();
         }
         if (!ready.loads().isEmpty()) {

@@ -108,7 +108,8 @@ public final class GroupLog {
             committed = Objects.requireNonNull(receivedSnapshots.get(snapshot.index()), "installed but not received");
             committedIndex = snapshot.index();
         });
-        for (EntryRun run : ready.entries()) {
+        for (int i = 0; i < ready.entries().size(); i++) {
+            EntryRun run = ready.entries().get(i);
             boolean mayFork = run.kind() == EntryKind.MEMBERSHIP;
             append(run, mayFork ? core.termAt(run.firstIndex() - 1) : run.term());
         }

@@ -119,7 +119,8 @@ public final class LogAgent extends AbstractAgent {
             batch = diskSpace.isDue() ? deferred : List.of();
             deferred = batch.isEmpty() ? deferred : new ArrayList<>();
         }
-        for (Write write : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            Write write = batch.get(i);
             if (deferred.isEmpty()) {
                 write(write, written);
                 dirty |= write.mustSync;

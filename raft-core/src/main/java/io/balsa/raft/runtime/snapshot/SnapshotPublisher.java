@@ -38,7 +38,7 @@ public final class SnapshotPublisher {
     }
 
     private static long indexOf(Optional<SnapshotInfo> snapshot) {
-        return snapshot.map(SnapshotInfo::index).orElse(0L);
+        return snapshot.isPresent() ? snapshot.get().index() : 0;
     }
 
     /** Sets the callback that runs after {@link #publish}. */

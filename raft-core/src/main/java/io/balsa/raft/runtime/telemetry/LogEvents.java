@@ -57,7 +57,9 @@ final class LogEvents {
             writes.add(writeOf(ready.number(), entries, term, nowNanos));
         }
         writtenTerm = term;
-        entries.forEach(run -> onReceived(run, nowNanos));
+        if (detailed) {
+            entries.forEach(run -> onReceived(run, nowNanos));
+        }
         if (ready.commitIndex() > commitIndex) {
             if (detailed) {
                 onCommitted(ready, nowNanos);

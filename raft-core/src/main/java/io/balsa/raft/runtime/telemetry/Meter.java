@@ -141,7 +141,8 @@ public final class Meter implements Probe {
     @Override
     public void onReady(RaftCore core, Ready ready) {
         long nowNanos = clock.nanoTime();
-        for (EntryRun run : ready.entries()) {
+        for (int i = 0; i < ready.entries().size(); i++) {
+            EntryRun run = ready.entries().get(i);
             arrived.add(run.count());
             arrivedBytes.add(run.sizeBytes());
             toCommit.begin(run.lastIndex(), run.count(), nowNanos);
@@ -159,7 +160,8 @@ public final class Meter implements Probe {
             commitIndex = ready.commitIndex();
             toCommit.end(commitIndex, nowNanos);
         }
-        for (Notice notice : ready.notices()) {
+        for (int i = 0; i < ready.notices().size(); i++) {
+            Notice notice = ready.notices().get(i);
             if (notice instanceof Notice.RoleChanged changed) {
                 onRoleChanged(changed);
             }

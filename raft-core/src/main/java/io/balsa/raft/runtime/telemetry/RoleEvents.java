@@ -78,7 +78,8 @@ final class RoleEvents {
     }
 
     void onReady(Ready ready) {
-        for (Notice notice : ready.notices()) {
+        for (int i = 0; i < ready.notices().size(); i++) {
+            Notice notice = ready.notices().get(i);
             if (notice instanceof Notice.RoleChanged changed) {
                 onRoleChanged(changed);
             } else if (notice instanceof Notice.MembershipChanged changed) {

@@ -3,9 +3,11 @@ package io.balsa.raft.runtime.agent;
 import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,22 @@ class InboxTest {
 
     private static void await(CountDownLatch done) throws InterruptedException {
         assertThat(done.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+    }
+
+    @Test
+    @DisplayName("drains behind a queue's items, in order")
+    void drains() {
+        Inbox<Integer> numbers = new Inbox<>();
+        Queue<Integer> queue = new ArrayDeque<>();
+
+        numbers.put(1);
+        numbers.drainTo(queue);
+        numbers.put(2);
+        numbers.put(3);
+        numbers.drainTo(queue);
+        numbers.drainTo(queue);
+
+        assertThat(queue).containsExactly(1, 2, 3);
     }
 
     @Test
