@@ -83,7 +83,7 @@ class GoldenFormatTest {
         assertGolden(file, sample().bytes(file));
     }
 
-    private static void assertGolden(String file, byte[] bytes) throws IOException {
+    static void assertGolden(String file, byte[] bytes) throws IOException {
         String written = hexOf(bytes);
         if (Boolean.getBoolean("golden.rewrite")) {
             Files.writeString(
@@ -114,6 +114,18 @@ class GoldenFormatTest {
         }
         assertThat(entries(storage, 4).get(1).data()).asString().isEqualTo("bc");
         assertThat(entries(storage, 4).get(2).data()).asString().isEqualTo("replaced");
+    }
+
+    @Test
+    @DisplayName("of an interrupted discard is written and read unchanged")
+    void discardMarker() throws IOException {
+        MendingFile marker = new MendingFile(new LogPosition(4, 2), MendingFile.Phase.DISCARDING);
+        FaultyDisk disk = new FaultyDisk();
+
+        marker.write(disk, IDENTITY);
+
+        assertGolden("mending-discard", disk.bytes(FileNames.MENDING));
+        assertThat(MendingFile.read(disk, IDENTITY, 2)).hasValue(marker);
     }
 
     @Test

@@ -9,11 +9,14 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Storage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +60,18 @@ class SharedGoldenTest {
                     .as(file)
                     .isEqualTo(GoldenFormatTest.golden("format3-" + file));
         }
+    }
+
+    @Test
+    void marksAnInterruptedDiscard() throws IOException {
+        CatalogEntry entry = CatalogEntry.absent(7)
+                .created(new IdentityFile(REPLICA, MEMBERS))
+                .promising(new LogPosition(4, 2))
+                .withSyncedSnapshot(CatalogEntry.DISCARDING);
+
+        GoldenFormatTest.assertGolden("format3-discard-entry", entry.encode());
+        assertThat(CatalogEntry.decode(ByteBuffer.wrap(entry.encode()), HOST.node(), Map.of()))
+                .isEqualTo(entry);
     }
 
     @Test
