@@ -43,7 +43,7 @@ final class CommandLineTest {
             strings = {
                 "open-loop --rate 1000,2000",
                 "cluster --load async,blocking:64,callbacks,open:10_000 --seconds 1.5 --warmup 0.25",
-                "remote --load blocking",
+                "remote --load blocking --growing --json out.json",
                 "reads --policy linearizable,lease,local",
                 "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
@@ -82,6 +82,8 @@ final class CommandLineTest {
                 "cluster --build old=missing.jar",
                 "cluster --build old=src",
                 "remote --load async:4",
+                "cluster --json missing/out.json",
+                "transport --json src",
                 "cluster --subjects nobody",
                 "cluster --sync-delay 1",
                 "failover --trials 0",
@@ -99,6 +101,7 @@ final class CommandLineTest {
     @CsvSource({
         "cluster --subjects jgroups-raft, -Ppeers",
         "groups --sofa-jraft, -Ppeers",
+        "groups --sofa-jraft --groups 1000, at most 100",
         "cluster --subjects sofa-jraft --sync-delay 1ms, cannot delay"
     })
     void peers(String line, String message) {

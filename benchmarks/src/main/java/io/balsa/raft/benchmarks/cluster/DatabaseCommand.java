@@ -7,6 +7,7 @@ import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.support.Directories;
 import io.balsa.raft.benchmarks.support.Numbers;
+import io.balsa.raft.benchmarks.support.OutputFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ public final class DatabaseCommand implements Callable<Integer> {
 
     @Option(
             names = "--json",
+            converter = OutputFile.class,
             paramLabel = "FILE",
             showDefaultValue = Help.Visibility.NEVER,
             description = "Write every round, medians and ratios.")

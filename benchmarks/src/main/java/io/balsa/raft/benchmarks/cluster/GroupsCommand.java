@@ -8,6 +8,7 @@ import io.balsa.raft.benchmarks.support.Labels;
 import io.balsa.raft.benchmarks.support.Numbers;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** {@code groups}: what many groups cost on three hosts. After a failure it still reports what it has measured. */
 @Command(name = "groups", description = "Idle cost, startup, failover and throughput of hosts with many groups.")
@@ -94,12 +98,20 @@ public final class GroupsCommand implements Callable<Integer> {
     @Mixin
     private ProcessOptions processes = new ProcessOptions();
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
     private final Map<String, Object> facts = new LinkedHashMap<>();
     private final Map<String, Report> reports = new LinkedHashMap<>();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (sofaJraft) {
+            if (Collections.min(activeCounts()) > PeerHosts.MAX_GROUPS) {
+                throw new ParameterException(
+                        spec.commandLine(), "--sofa-jraft needs a --groups count of at most " + PeerHosts.MAX_GROUPS);
+            }
             processes.check(Subject.SOFA_JRAFT);
         }
         List<Contender> oneGroup = builds.contenders(List.of(Subject.HOST, Subject.BALSA));
@@ -151,7 +163,7 @@ public final class GroupsCommand implements Callable<Integer> {
         }
     }
 
-    /** One cluster grows through all sizes, so that it needs the JIT warm-up only once. */
+    /** One cluster grows through all sizes, and warms up at each: they take different code paths. */
     private void measureThroughput(List<Contender> oneGroup) throws IOException, InterruptedException {
         Rounds rounds = new Rounds(COMPARED, times.maxTries());
         String host = Subject.HOST.label();
@@ -171,43 +183,65 @@ public final class GroupsCommand implements Callable<Integer> {
             for (Contender contender : oneGroup) {
                 baselines.add(workplace.open(contender, Set.of()));
             }
-            Sides sides =
-                    new Sides(cluster, sofaJraft ? Optional.of(new PeerHosts(workplace)) : Optional.empty(), baselines);
-            SortedSet<Integer> counts = new TreeSet<>(groups);
-            if (counts.size() > 1) {
-                counts.remove(1); // every table has a one-group host
-            }
-            for (int count : counts) {
+            for (int count : activeCounts()) {
                 cluster.grow(count);
-                boolean cold = count == counts.first() && times.prewarmSeconds() > 0;
-                for (int round = cold ? 0 : 1; round <= times.rounds(); round++) {
-                    compare(rounds, round, count, sides);
+                for (int round = 0; round <= times.rounds(); round++) {
+                    takeTurn(rounds, round, GROUPS, count, cluster::measure);
+                    if (round > 0 || count == activeCounts().first()) {
+                        for (ProcessGroup baseline : baselines) {
+                            takeTurn(rounds, round, baseline.label(), count, baseline::measure);
+                            baseline.awaitIdle();
+                        }
+                    }
+                }
+            }
+        }
+        if (sofaJraft) {
+            measurePeer(rounds);
+        }
+    }
+
+    /** Runs after the other subjects, because its timers use enough CPU time to disturb them even without load. */
+    private void measurePeer(Rounds rounds) throws IOException, InterruptedException {
+        try (Workplace workplace = new Workplace(processes)) {
+            PeerHosts peer = new PeerHosts(workplace);
+            for (int count : activeCounts().headSet(PeerHosts.MAX_GROUPS + 1)) {
+                for (int round = 0; round <= times.rounds(); round++) {
+                    takeTurn(
+                            rounds,
+                            round,
+                            Subject.SOFA_JRAFT.label(),
+                            count,
+                            (order, warmup, seconds) -> peer.measure(count, order, warmup, seconds));
                 }
             }
         }
     }
 
-    private record Sides(HostCluster cluster, Optional<PeerHosts> peer, List<ProcessGroup> baselines) {}
+    private SortedSet<Integer> activeCounts() {
+        SortedSet<Integer> counts = new TreeSet<>(groups);
+        if (counts.size() > 1) {
+            counts.remove(1); // every table has a one-group host
+        }
+        return counts;
+    }
 
-    private void compare(Rounds rounds, int round, int count, Sides sides) throws IOException, InterruptedException {
+    private interface Turn {
+        Map<String, Double> measure(LoadOrder order, double warmupSeconds, double seconds)
+                throws IOException, InterruptedException;
+    }
+
+    /** Round 0 is the JIT warm-up. */
+    private void takeTurn(Rounds rounds, int round, String subject, int count, Turn turn)
+            throws IOException, InterruptedException {
         int outstanding = Math.max(concurrency, count);
         Setting setting = Setting.of(GROUPS, count).and("concurrency", outstanding);
         LoadOrder order =
                 new LoadOrder(setting, Operation.COMMIT, "commits " + outstanding + " " + payloadBytes, Set.of());
         double warmup = round == 0 ? 0 : times.warmupSeconds();
         double seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
-        rounds.add(round, GROUPS, setting, () -> withoutRoles(sides.cluster().measure(order, warmup, seconds)));
-        if (sides.peer().isPresent() && count <= PeerHosts.MAX_GROUPS) {
-            PeerHosts peer = sides.peer().get();
-            rounds.add(
-                    round,
-                    Subject.SOFA_JRAFT.label(),
-                    setting,
-                    () -> withoutRoles(peer.measure(count, order, warmup, seconds)));
-        }
-        for (ProcessGroup baseline : sides.baselines()) {
-            rounds.add(round, baseline.label(), setting, () -> withoutRoles(baseline.measure(order, warmup, seconds)));
-            baseline.awaitIdle();
+        if (seconds > 0) {
+            rounds.add(round, subject, setting, () -> withoutRoles(turn.measure(order, warmup, seconds)));
         }
     }
 

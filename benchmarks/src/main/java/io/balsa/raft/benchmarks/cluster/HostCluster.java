@@ -99,6 +99,7 @@ final class HostCluster {
         balance();
         Map<String, Double> values = hosts.measure(hosts.processes(), order, warmupSeconds, seconds);
         awaitQuiescence(); // leftover work would slow the next subject
+        hosts.awaitIdle();
         return values;
     }
 

@@ -29,7 +29,7 @@ final class ProcessGroup implements AutoCloseable {
     private static final long ASK_MILLIS = 100;
     private static final long LOOK_MILLIS = 10;
     private static final long IDLE_CPU_MILLIS = ASK_MILLIS / 5;
-    private static final int MAX_IDLE_POLLS = 30;
+    private static final int MAX_IDLE_POLLS = 100;
 
     private final String label;
     private final Subject subject;
@@ -139,6 +139,9 @@ final class ProcessGroup implements AutoCloseable {
         }
         Machine used = Machine.look().since(before);
         ChildProcess.askAll(loaded, "stop");
+        if (result.operations() == 0) {
+            throw new IllegalStateException("no request completed in " + Seconds.format(seconds));
+        }
         Map<String, Double> values =
                 new ClusterUsage(leaderUsed, followersUsed, used).valuesWith(result, order.operation());
         if (subject.isPeer()) {
@@ -156,6 +159,7 @@ final class ProcessGroup implements AutoCloseable {
                 return;
             }
         }
+        System.err.println(label + " is still busy without load, and may disturb the next turn");
     }
 
     private long cpuMillis() {

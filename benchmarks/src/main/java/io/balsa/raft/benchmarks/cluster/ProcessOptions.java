@@ -2,6 +2,7 @@ package io.balsa.raft.benchmarks.cluster;
 
 import io.balsa.raft.benchmarks.node.Peers;
 import io.balsa.raft.benchmarks.node.Subject;
+import io.balsa.raft.benchmarks.support.OutputFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class ProcessOptions {
 
     @Option(
             names = "--json",
+            converter = OutputFile.class,
             paramLabel = "FILE",
             showDefaultValue = Help.Visibility.NEVER,
             description = "Write every round, medians and ratios.")

@@ -48,6 +48,9 @@ public final class RemoteCommand implements Callable<Integer> {
             description = "How commands are proposed: async, blocking, virtual or callbacks.")
     private LoadKind load = LoadKind.ASYNC;
 
+    @Option(names = "--growing", description = "Disable snapshots, so that the log grows.")
+    private boolean growing;
+
     @Mixin
     private RoundOptions times = new RoundOptions();
 
@@ -58,8 +61,8 @@ public final class RemoteCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Rounds rounds = new Rounds(COMPARED, times.maxTries());
         try (Workplace workplace = new Workplace(processes)) {
-            ProcessGroup cluster = workplace.open(Subject.BALSA, Set.of());
-            Map<String, Object> facts = processes.state(cluster, times.toString());
+            ProcessGroup cluster = workplace.open(growing ? Subject.BALSA_GROWING : Subject.BALSA, Set.of());
+            Map<String, Object> facts = processes.state(cluster, (growing ? "growing log; " : "") + times);
             cluster.askAll("endpoint");
             try (RaftClient client = RaftClient.builder()
                     .cluster("benchmark")

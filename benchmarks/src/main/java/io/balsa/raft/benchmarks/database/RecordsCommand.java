@@ -11,6 +11,7 @@ import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.support.Directories;
 import io.balsa.raft.benchmarks.support.Numbers;
+import io.balsa.raft.benchmarks.support.OutputFile;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
@@ -81,6 +82,7 @@ public final class RecordsCommand implements Callable<Integer> {
 
     @Option(
             names = "--json",
+            converter = OutputFile.class,
             paramLabel = "FILE",
             showDefaultValue = Help.Visibility.NEVER,
             description = "Write every round, medians and ratios.")

@@ -22,6 +22,7 @@ public final class OpenLoop implements Load {
     private final Thread generator = new Thread(this::generate, "open-loop");
     private volatile boolean stopped;
     private volatile long asked;
+    private volatile long beganNanos;
 
     /** So many requests in a second. */
     public OpenLoop(int perSecond, Supplier<CompletableFuture<?>> operation) {
@@ -31,12 +32,13 @@ public final class OpenLoop implements Load {
 
     @Override
     public void start() {
+        beganNanos = System.nanoTime();
         generator.setDaemon(true);
         generator.start();
     }
 
     private void generate() {
-        long beganNanos = System.nanoTime();
+
         long count = 0;
         while (!stopped) {
             long due = beganNanos + (long) (count * nanosBetween);
@@ -67,19 +69,25 @@ public final class OpenLoop implements Load {
         latencies.begin();
     }
 
+    /** Extends the window until the requests due by now have completed, so that a stall at its end is counted. */
     @Override
     public LoadResult end() {
+        awaitCompleted((long) ((System.nanoTime() - beganNanos) / nanosBetween));
         return latencies.end();
+    }
+
+    private void awaitCompleted(long requests) {
+        long begin = System.nanoTime();
+        while (answered.get() < (stopped ? asked : requests) && System.nanoTime() - begin < DRAIN_NANOS) {
+            LockSupport.parkNanos(this, LOOK_AGAIN_NANOS);
+        }
     }
 
     @Override
     public void stop() throws InterruptedException {
         stopped = true;
         generator.join();
-        long begin = System.nanoTime();
-        while (answered.get() < asked && System.nanoTime() - begin < DRAIN_NANOS) {
-            LockSupport.parkNanos(this, LOOK_AGAIN_NANOS);
-        }
+        awaitCompleted(asked);
         Throwable problem = failure.get();
         if (problem != null) {
             throw new IllegalStateException("a request failed; the rate may be too high: " + problem, problem);

@@ -5,6 +5,7 @@ import io.balsa.raft.storage.file.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,6 +95,26 @@ public record MeteredDisk(Disk disk, SyncMeter meter) implements Disk {
     @Override
     public void delete(String name) throws IOException {
         disk.delete(name);
+    }
+
+    @Override
+    public boolean linkFrom(Path source, String name) throws IOException {
+        return disk.linkFrom(source, name);
+    }
+
+    @Override
+    public boolean linkTo(String name, Path target) throws IOException {
+        return disk.linkTo(name, target);
+    }
+
+    @Override
+    public Optional<Object> fileKey(String name) throws IOException {
+        return disk.fileKey(name);
+    }
+
+    @Override
+    public boolean isFull(IOException failure) {
+        return disk.isFull(failure);
     }
 
     @Override

@@ -103,6 +103,10 @@ final class NullLeader implements Server {
 
     @Override
     public CompletableFuture<?> propose(byte[] command) {
+        if (command.length > MAX_BATCH_BYTES) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException(
+                    "null replication takes a --payload of at most " + MAX_BATCH_BYTES + " bytes"));
+        }
         CompletableFuture<Long> future = new CompletableFuture<>();
         waiting.add(new Proposal(command, future));
         // Either we see that the leader sleeps, or it sees, before it does, what we have put down.

@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.page;
 
+import io.balsa.raft.benchmarks.report.Rounds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,24 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
     static final String CPU = "CPU s/million commits";
     static final String ALLOCATED = "bytes allocated/commit, leader";
 
-    private static final List<String> KEPT =
-            List.of("subject", "load", "groups", "concurrency", "rate", RATE, P50, P99, CPU, ALLOCATED);
+    static final String SLOWEST = "slowest round";
+    static final String FASTEST = "fastest round";
+
+    private static final List<String> KEPT = List.of(
+            "subject",
+            "load",
+            "groups",
+            "concurrency",
+            "rate",
+            RATE,
+            P50,
+            P99,
+            CPU,
+            ALLOCATED,
+            SLOWEST,
+            FASTEST,
+            Rounds.DISTURBED,
+            Rounds.FAILED_TRIES);
     private static final int PAYLOAD_BYTES = 256;
 
     /** One subject under one load. */
@@ -64,6 +81,7 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
             standard &= median.path("payloadBytes").asInt(median.path("payload").asInt(PAYLOAD_BYTES)) == PAYLOAD_BYTES;
             boolean otherBuild = new Row(median).subject().contains("@");
             if (median instanceof ObjectNode fields && fields.has(RATE) && !otherBuild) {
+                summarize(report.path("rounds"), fields);
                 rows.add(new Row(fields.retain(KEPT)));
             }
         }
@@ -75,6 +93,27 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
             throw new IllegalArgumentException(file + " has no commit rates with a baseline");
         }
         return new Run(run.required("machine").asString(), run.required("work").asString(), baseline, rows);
+    }
+
+    /** Adds the range of a median's rounds, and the number of disturbed rounds and failed tries. */
+    private static void summarize(JsonNode rounds, ObjectNode median) {
+        Row row = new Row(median);
+        List<Row> own = rounds.valueStream()
+                .filter(round -> round.has(RATE))
+                .map(Row::new)
+                .filter(round ->
+                        round.subject().equals(row.subject()) && round.load().equals(row.load()))
+                .toList();
+        own.stream().mapToDouble(round -> round.value(RATE)).min().ifPresent(rate -> median.put(SLOWEST, rate));
+        own.stream().mapToDouble(round -> round.value(RATE)).max().ifPresent(rate -> median.put(FASTEST, rate));
+        for (String name : List.of(Rounds.DISTURBED, Rounds.FAILED_TRIES)) {
+            int count = own.stream()
+                    .mapToInt(round -> round.fields().path(name).asInt(0))
+                    .sum();
+            if (count > 0) {
+                median.put(name, count);
+            }
+        }
     }
 
     /** The data file, with a line for each row. */

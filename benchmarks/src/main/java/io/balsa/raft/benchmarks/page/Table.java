@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.page;
 
+import io.balsa.raft.benchmarks.report.Rounds;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
@@ -12,8 +13,8 @@ final class Table {
 
     static String of(List<Run> runs) {
         StringBuilder table = new StringBuilder("""
-                | Run | Load | Subject | Commits/s | Of baseline | p50 (ms) | p99 (ms) | CPU per commit (µs) | Bytes allocated |
-                |---|---|---|--:|--:|--:|--:|--:|--:|
+                | Run | Load | Subject | Commits/s | Rounds | Of baseline | p50 (ms) | p99 (ms) | CPU per commit (µs) | Bytes allocated |
+                |---|---|---|--:|--:|--:|--:|--:|--:|--:|
                 """);
         StringBuilder conditions = new StringBuilder();
         for (int number = 1; number <= runs.size(); number++) {
@@ -35,11 +36,24 @@ final class Table {
                 " | ",
                 "`" + row.subject() + "`",
                 significant(row.value(Run.RATE)),
+                rounds(row),
                 Double.isFinite(run.ratio(row)) ? String.format(Locale.ROOT, "%.2f", run.ratio(row)) : "",
                 significant(row.value(Run.P50) / 1000),
                 significant(row.value(Run.P99) / 1000),
                 significant(row.value(Run.CPU)),
                 significant(row.value(Run.ALLOCATED)));
+    }
+
+    private static String rounds(Run.Row row) {
+        if (!row.fields().has(Run.SLOWEST)) {
+            return "";
+        }
+        return significant(row.value(Run.SLOWEST)) + "–" + significant(row.value(Run.FASTEST))
+                + count(row, Rounds.DISTURBED) + count(row, Rounds.FAILED_TRIES);
+    }
+
+    private static String count(Run.Row row, String name) {
+        return row.fields().has(name) ? "; " + name + ": " + Run.whole(row.value(name)) : "";
     }
 
     /** At most three significant digits; empty for what was not measured. */

@@ -4,6 +4,7 @@ import io.balsa.raft.benchmarks.measure.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +18,12 @@ public final class Rounds {
      * use up to 0.27 of a core for null replication alone.
      */
     private static final double MAX_CORES_OF_OTHERS = 0.35;
+
+    /** 1 in a round that was disturbed in every try. */
+    public static final String DISTURBED = "disturbed";
+
+    /** The tries of a round that were discarded because a request failed. */
+    public static final String FAILED_TRIES = "failed tries";
 
     private final Collection<String> shown;
     private final int maxTries;
@@ -66,12 +73,13 @@ public final class Rounds {
     private Map<String, Double> measure(int round, String subject, Trial trial)
             throws IOException, InterruptedException {
         Map<String, Double> best = Map.of();
+        int failed = 0;
         for (int attempt = 1; attempt <= maxTries; attempt++) {
             try {
                 Map<String, Double> values = trial.measure();
                 if (round == 0
                         || !(coresOfOthers(values) > MAX_CORES_OF_OTHERS)) { // true for what is not a number, too
-                    return values;
+                    return with(values, FAILED_TRIES, failed);
                 }
                 if (best.isEmpty() || coresOfOthers(values) < coresOfOthers(best)) {
                     best = values;
@@ -81,11 +89,20 @@ public final class Rounds {
                 if (attempt == maxTries && best.isEmpty()) {
                     throw e;
                 }
+                failed++;
                 tell(round, subject, String.valueOf(e.getMessage()));
             }
         }
         tell(round, subject, "the least disturbed of " + maxTries + " tries counts");
-        return best;
+        return with(with(best, FAILED_TRIES, failed), DISTURBED, 1);
+    }
+
+    private static Map<String, Double> with(Map<String, Double> values, String name, int count) {
+        Map<String, Double> all = new LinkedHashMap<>(values);
+        if (count > 0) {
+            all.put(name, (double) count);
+        }
+        return all;
     }
 
     private static double coresOfOthers(Map<String, Double> values) {

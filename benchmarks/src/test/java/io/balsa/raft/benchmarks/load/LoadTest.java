@@ -120,8 +120,16 @@ final class LoadTest {
         loop.start();
         await().until(() -> asked.size() > 50);
         loop.begin();
-        answerAll();
-        LoadResult result = loop.end();
+        CompletableFuture<LoadResult> ending = CompletableFuture.supplyAsync(loop::end);
+        int waiting = asked.size();
+        await().until(() -> asked.size() > waiting + 50);
+        assertThat(ending).as("the window stays open during a stall").isNotDone();
+        await().until(() -> {
+            answerAll();
+            return ending.isDone();
+        });
+
+        LoadResult result = ending.join();
 
         assertThat(result.operations()).isGreaterThanOrEqualTo(50);
         assertThat(result.max()).as("the first was due 50 ms before the last").isGreaterThanOrEqualTo(50_000);

@@ -26,7 +26,11 @@ final class PageTest {
                "payloadBytes": 256, "CPU s/million commits": 2.5, "bytes allocated/commit, leader": 820.4, "max us": 1},
               {"subject": "balsa@old", "load": "async", "concurrency": 1024, "commits/s": 5, "p50 us": 5, "p99 us": 5},
               {"subject": "null", "load": "async", "concurrency": 1, "commits/s": 2000, "p50 us": 100, "p99 us": 200},
-              {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 1000, "p50 us": 1000, "p99 us": 2000}]}
+              {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 1000, "p50 us": 1000, "p99 us": 2000}],
+             "rounds": [
+              {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 900, "disturbed": 1.0},
+              {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 1100, "disturbed": 1.0, "failed tries": 1.0},
+              {"subject": "balsa", "load": "async", "concurrency": 1, "live heap MiB": 9}]}
             """;
 
     @TempDir
@@ -62,8 +66,10 @@ final class PageTest {
         assertThat(Files.readString(docs.resolve("performance.md")))
                 .startsWith("above\n")
                 .endsWith("\nbelow\n")
-                .contains("| 1 | async, 1,024 | `null` | 200,000 | 1.00 | 0.9 | 2 |  |  |")
-                .contains("| | | `balsa` | 123,000 | 0.62 | 1.23 | 9 | 2.5 | 820 |", "`balsa` | 1,000 | 0.50 |")
+                .contains("| 1 | async, 1,024 | `null` | 200,000 |  | 1.00 | 0.9 | 2 |  |  |")
+                .contains(
+                        "| | | `balsa` | 123,000 |  | 0.62 | 1.23 | 9 | 2.5 | 820 |",
+                        "`balsa` | 1,000 | 900–1,100; disturbed: 2; failed tries: 1 | 0.50 |")
                 .doesNotContain("stale", "@old");
         assertThat(Files.readString(docs.resolve("performance.svg")))
                 .as("1,000/s is the left edge, and 1 ms the middle")

@@ -7,6 +7,7 @@ import io.balsa.raft.benchmarks.measure.Machine;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +47,24 @@ final class RoundsTest {
                 .extracting(round -> round.value("rate"))
                 .containsExactly(2.0);
         assertThat(tries).isExhausted();
+        assertThat(rounds.measurements().get(0).values()).containsEntry(Rounds.DISTURBED, 1.0);
+    }
+
+    @Test
+    @DisplayName("records its failed tries")
+    void countsFailures() throws Exception {
+        AtomicInteger tries = new AtomicInteger();
+
+        rounds.add(1, "balsa", SETTING, () -> {
+            if (tries.incrementAndGet() < 3) {
+                throw new IllegalStateException("a request failed");
+            }
+            return measured(1, 0);
+        });
+
+        assertThat(rounds.measurements().get(0).values())
+                .containsEntry(Rounds.FAILED_TRIES, 2.0)
+                .doesNotContainKey(Rounds.DISTURBED);
     }
 
     @Test

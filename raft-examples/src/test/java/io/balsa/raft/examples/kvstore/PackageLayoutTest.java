@@ -51,7 +51,7 @@ final class PackageLayoutTest {
                         "cluster",
                         List.of("support", "measure", "load", "report", "node", "database"),
                         "page",
-                        List.of(),
+                        List.of("report"),
                         "transport",
                         List.of("support", "measure", "report")));
     }
