@@ -1,11 +1,8 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.remote.http.HttpProblem;
-import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,7 +32,6 @@ final class Capacity {
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory("kv-http"));
 
-    private final Map<EventLoop, WriteBatcher> batchers = new ConcurrentHashMap<>();
     private volatile boolean stopping;
 
     Capacity(Duration transferLimit, int maxBodyBytes) {
@@ -43,10 +39,6 @@ final class Capacity {
         bodyBytes = new Semaphore(maxBodyBytes);
         json = new JsonBudget(maxBodyBytes / JSON_EXPANSION);
         workers.allowCoreThreadTimeOut(true);
-    }
-
-    WriteBatcher batcherOf(EventLoop loop) {
-        return batchers.computeIfAbsent(loop, WriteBatcher::new);
     }
 
     /** Takes one of {@link #requests}, or throws an {@link HttpProblem} with status 503. */

@@ -247,11 +247,8 @@ public final class KvApi {
         }
         // Only the leader's clock counts. What is forwarded happens at the time that the log has reached.
         KvCommand proposed = status.isLeader() ? new KvCommand.Stamped(clock.now(), command) : command;
-        byte[] encoded = KvCodec.encode(proposed);
-        request.inNextBatch(() -> {
-            CompletableFuture<Applied> applied = node.propose(encoded);
-            request.await(applied, deadline, () -> request.reply(written(command, applied, request.target())));
-        });
+        CompletableFuture<Applied> applied = node.propose(KvCodec.encode(proposed));
+        request.await(applied, deadline, () -> request.reply(written(command, applied, request.target())));
     }
 
     private Response written(KvCommand command, CompletableFuture<Applied> done, URI target) {

@@ -49,7 +49,6 @@ final class Request {
     private final RequestBody body;
     private final NettyExchange exchange;
     private @Nullable Step first;
-    private @Nullable WriteBatcher batcher;
     private int slots;
     private int jsonBytes;
 
@@ -171,17 +170,6 @@ final class Request {
         jsonBytes = capacity.json.reserve(bytes);
     }
 
-    /** Continues with the event loop's next batch of writes, or at once on a worker. The step must stay on its thread. */
-    void inNextBatch(Step step) {
-        EventLoop loop = connection.channel.eventLoop();
-        if (loop.inEventLoop()) {
-            batcher = capacity.batcherOf(loop);
-            batcher.add(() -> run(step));
-        } else {
-            run(step);
-        }
-    }
-
     /** Continues on a thread that may block. */
     void onWorker(Step step) {
         try {
@@ -217,7 +205,6 @@ final class Request {
     }
 
     void reply(Response response) {
-        leaveBatch();
         boolean blocks = response.length() < 0 || response.length() > NettyExchange.CHUNK_BYTES;
         if (blocks && connection.channel.eventLoop().inEventLoop()) {
             onWorker(() -> reply(response));
@@ -231,15 +218,7 @@ final class Request {
         }
     }
 
-    private void leaveBatch() {
-        if (batcher != null) {
-            batcher.finished();
-            batcher = null;
-        }
-    }
-
     private void abort() {
-        leaveBatch();
         release();
         connection.close();
     }
