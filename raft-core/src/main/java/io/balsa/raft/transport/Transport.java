@@ -92,6 +92,15 @@ public interface Transport extends AutoCloseable {
      */
     void send(NodeId to, Frame frame);
 
+    /**
+     * The approximate bytes queued for a peer in a lane; 0 if the peer is unknown or its frames are being dropped. Called
+     * concurrently, like {@link #send}, and never blocks. A multi-group host uses it to share a congested link fairly.
+     * With the default of 0, the host's frames queue in the order of arrival.
+     */
+    default long queuedBytes(NodeId to, Lane lane) {
+        return 0;
+    }
+
     /** Starts transmitting all queued frames. Called once after a batch of {@link #send}s. */
     void flush();
 

@@ -16,6 +16,9 @@ import java.util.TreeMap;
  *
  * <p>A bundle travels as group {@value #GROUP}. It is a sequence of records, big-endian: type (u8), group (i32), length (i32) and
  * that many bytes. A receiver skips types that it does not know.
+ *
+ * <p>The transport's queues are first in, first out. While a peer's link is congested, entries therefore wait in a
+ * {@link FairQueue}, and each flush refills the transport from it.
  */
 final class Bundler {
 
@@ -26,6 +29,9 @@ final class Bundler {
 
     private static final int HEADER_BYTES = 9;
     private static final int MAX_BUNDLE_BYTES = 64 << 10;
+
+    /** Enough to keep a link busy until an acknowledgement causes the next flush. */
+    private static final int MAX_LINK_BYTES = 1 << 20;
 
     /** Receives a bundle's records. */
     @FunctionalInterface
@@ -39,24 +45,43 @@ final class Bundler {
 
     private final Transport transport;
     private final int maxBytes;
+    private final int maxLinkBytes;
+    private final long maxBacklogBytes;
     private final Map<NodeId, Bundle> urgent = new TreeMap<>();
     private final Map<NodeId, Bundle> entries = new TreeMap<>();
+    private final Map<NodeId, FairQueue> backlogs = new TreeMap<>(); // none is empty
     private boolean unflushed;
 
-    Bundler(Transport transport) {
+    /** @param maxBacklogBytes the limit of each congested peer's queue */
+    Bundler(Transport transport, long maxBacklogBytes) {
         this.transport = transport;
+        this.maxBacklogBytes = maxBacklogBytes;
         // Half the limit, because the limit may be the size of the lane's whole queue.
         maxBytes = Math.min(
                 MAX_BUNDLE_BYTES,
                 Math.min(transport.maxFrameBytes(Lane.URGENT), transport.maxFrameBytes(Lane.ENTRIES)) / 2);
+        maxLinkBytes = Math.min(MAX_LINK_BYTES, transport.maxFrameBytes(Lane.ENTRIES) / 2);
     }
 
     int maxRecordBytes() {
         return maxBytes / 4;
     }
 
-    /** Heartbeats travel as urgent: in their own lane, a bundle would replace the previous one. */
     synchronized void send(NodeId to, int group, Frame frame) {
+        if (frame.lane() == Lane.ENTRIES && (backlogs.containsKey(to) || isCongested(to))) {
+            backlogs.computeIfAbsent(to, id -> new FairQueue(maxBacklogBytes))
+                    .add(new Frame(group, Lane.ENTRIES, frame.parts()));
+        } else {
+            pack(to, group, frame);
+        }
+    }
+
+    private boolean isCongested(NodeId peer) {
+        return transport.queuedBytes(peer, Lane.ENTRIES) >= maxLinkBytes;
+    }
+
+    /** Heartbeats travel as urgent: in their own lane, a bundle would replace the previous one. */
+    private void pack(NodeId to, int group, Frame frame) {
         Lane lane = frame.lane() == Lane.HEARTBEAT ? Lane.URGENT : frame.lane();
         int size = frame.sizeBytes();
         if (lane != Lane.BULK && size <= maxRecordBytes()) {
@@ -109,6 +134,10 @@ final class Bundler {
 
     void flush() {
         synchronized (this) {
+            if (!backlogs.isEmpty()) {
+                backlogs.forEach(this::refill);
+                backlogs.values().removeIf(FairQueue::isEmpty);
+            }
             if (!unflushed) {
                 return;
             }
@@ -119,10 +148,18 @@ final class Bundler {
         transport.flush();
     }
 
+    private void refill(NodeId to, FairQueue backlog) {
+        while (!backlog.isEmpty() && !isCongested(to)) {
+            Frame frame = backlog.remove();
+            pack(to, frame.group(), frame);
+        }
+    }
+
     /** Frees the buffers of a former peer. */
     synchronized void forget(NodeId peer) {
         urgent.remove(peer);
         entries.remove(peer);
+        backlogs.remove(peer);
     }
 
     /** Each record is copied, so that a cached entry does not keep a whole bundle in memory. */

@@ -15,7 +15,7 @@ record HostResources(
 
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
-        Bundler bundler = new Bundler(parts.transport());
+        Bundler bundler = new Bundler(parts.transport(), parts.config().maxPendingBytes());
         Workers workers = new Workers(parts, seams.clock(), bundler::flush);
         return new HostResources(
                 parts,

@@ -46,6 +46,11 @@ record RoutedTransport(Transport http, List<String> routes) implements Transport
     }
 
     @Override
+    public long queuedBytes(NodeId to, Lane lane) {
+        return http.queuedBytes(to, lane);
+    }
+
+    @Override
     public void flush() {
         http.flush();
     }

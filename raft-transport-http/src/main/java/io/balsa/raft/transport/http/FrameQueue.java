@@ -175,11 +175,20 @@ final class FrameQueue {
 
     /** Puts a frame at the end of its lane, or tells that there is no room. */
     boolean offer(Frame frame) {
-        Waiting lane = lanes.get(frame.lane());
-        if (lane == null) {
-            throw new IllegalArgumentException("this stream has no lane " + frame.lane());
+        return waitingIn(frame.lane()).offer(frame);
+    }
+
+    /** Like {@link #bytes()}, for one lane. */
+    long bytes(Lane lane) {
+        return waitingIn(lane).bytes();
+    }
+
+    private Waiting waitingIn(Lane lane) {
+        Waiting waiting = lanes.get(lane);
+        if (waiting == null) {
+            throw new IllegalArgumentException("this stream has no lane " + lane);
         }
-        return lane.offer(frame);
+        return waiting;
     }
 
     /** The most urgent frame that waits longest, or null. The caller holds this queue's monitor. */

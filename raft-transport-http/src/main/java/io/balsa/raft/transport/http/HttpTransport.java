@@ -209,6 +209,12 @@ public final class HttpTransport implements Transport {
     }
 
     @Override
+    public long queuedBytes(NodeId to, Lane lane) {
+        RunningTransport current = running;
+        return current == null ? 0 : current.links().queuedBytes(to, lane);
+    }
+
+    @Override
     public void flush() {
         RunningTransport current = running;
         if (current != null) {

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.http;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -141,6 +142,10 @@ final class OutboundLink {
     /** Why it is not open. */
     Optional<String> problem() {
         return phase == Phase.OPEN ? Optional.empty() : problem;
+    }
+
+    long queuedBytes(Lane lane) {
+        return queue.bytes(lane);
     }
 
     long queuedBytes() {

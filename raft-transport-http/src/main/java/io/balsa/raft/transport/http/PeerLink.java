@@ -2,6 +2,7 @@ package io.balsa.raft.transport.http;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
 import java.nio.ByteBuffer;
 
 /** Both streams to a peer, and what is counted for it. Safe as {@link OutboundLink} is. */
@@ -30,8 +31,16 @@ final class PeerLink {
         if (frame.sizeBytes() > maxFrameBytes) {
             counters.droppedTooLarge();
         } else {
-            (StreamKind.of(frame.lane()) == StreamKind.BULK ? bulk : main).send(frame);
+            streamOf(frame.lane()).send(frame);
         }
+    }
+
+    long queuedBytes(Lane lane) {
+        return streamOf(lane).queuedBytes(lane);
+    }
+
+    private OutboundLink streamOf(Lane lane) {
+        return StreamKind.of(lane) == StreamKind.BULK ? bulk : main;
     }
 
     void flush() {

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -138,6 +139,11 @@ final class PeerLinks implements InboundStream.Listener {
             parts.addressOf(to)
                     .ifPresentOrElse(address -> linkTo(to, address).send(frame), framesWithoutAddress::increment);
         }
+    }
+
+    long queuedBytes(NodeId to, Lane lane) {
+        PeerLink link = links.get(to);
+        return link == null ? 0 : link.queuedBytes(lane);
     }
 
     void flush() {

@@ -83,6 +83,11 @@ public final class CutOffTransport implements Transport {
     }
 
     @Override
+    public long queuedBytes(NodeId to, Lane lane) {
+        return network.queuedBytes(to, lane);
+    }
+
+    @Override
     public void flush() {
         network.flush();
     }

@@ -1,0 +1,165 @@
+package io.balsa.raft.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.MemoryHostStorage;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.Transport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Two hosts on real sockets. The follower's host reads only as many bytes as the test allows. */
+class CongestedHostTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final int BUSY_GROUPS = 10;
+    private static final int UNLIMITED = 1 << 29;
+
+    private final Semaphore readable = new Semaphore(UNLIMITED);
+    private final HttpTransport leaders = transport();
+    private final HttpTransport followers = transport();
+    private final RaftHost leader = start(1, leaders);
+    private final RaftHost follower = start(2, new Throttled(followers, readable));
+
+    @AfterEach
+    void close() {
+        readable.release(UNLIMITED);
+        leader.close();
+        follower.close();
+    }
+
+    @Test
+    @DisplayName("a light group commits ahead of 40 MB of busy groups' entries, and no frame is dropped")
+    void lightGroupOvertakes() {
+        for (int group = 0; group <= BUSY_GROUPS; group++) {
+            create(group);
+        }
+        readable.drainPermits();
+        List<CompletableFuture<?>> busy = new ArrayList<>();
+        for (int group = 1; group <= BUSY_GROUPS; group++) {
+            busy.addAll(append(group, 4, 1_000_000));
+        }
+
+        CompletableFuture<?> light = append(0, 1, 100).get(0);
+        readable.release(16_000_000);
+
+        assertThat(light).succeedsWithin(PATIENCE);
+        readable.release(UNLIMITED);
+        assertThat(busy).allSatisfy(commit -> assertThat(commit).succeedsWithin(PATIENCE));
+        assertThat(leaders.links().get(0).dropped().queueFull()).isZero();
+    }
+
+    private void create(int group) {
+        List<Member> members = List.of(Member.of(1, leaders.address()), Member.of(2, followers.address()));
+        leader.create(group, members).join();
+        follower.create(group, members).join();
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(5))
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    if (follower.group(group).status().isLeader()) {
+                        follower.group(group).transferLeadership(1).join();
+                    }
+                    assertThat(leader.group(group).propose(new byte[1])).succeedsWithin(PATIENCE);
+                    assertThat(leader.group(group).status().isLeader()).isTrue();
+                });
+    }
+
+    /** Returns once the leader has appended, and therefore sent, the commands. */
+    private List<CompletableFuture<?>> append(int group, int commands, int bytes) {
+        RaftNode node = leader.group(group);
+        long lastIndex = node.status().lastIndex() + commands;
+        List<CompletableFuture<?>> commits = new ArrayList<>();
+        for (int i = 0; i < commands; i++) {
+            commits.add(node.propose(new byte[bytes]));
+        }
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> node.status().lastIndex() >= lastIndex);
+        return commits;
+    }
+
+    private static HttpTransport transport() {
+        return HttpTransport.builder()
+                .listen("127.0.0.1:0")
+                .silenceTimeout(PATIENCE)
+                .build();
+    }
+
+    /** Without CheckQuorum, the leaders outlast the blocked link. */
+    private static RaftHost start(long id, Transport transport) {
+        RaftHost host = RaftHost.builder()
+                .cluster("shop")
+                .id(id)
+                .storage(new MemoryHostStorage())
+                .transport(transport)
+                .config(RaftConfig.builder()
+                        .electionTimeout(Duration.ofMillis(200))
+                        .heartbeatInterval(Duration.ofMillis(20))
+                        .checkQuorum(false)
+                        .build())
+                .stateMachines(group -> command -> new byte[0])
+                .build();
+        host.start();
+        return host;
+    }
+
+    private record Throttled(Transport http, Semaphore readable) implements Transport {
+        @Override
+        public void start(NodeIdentity self, Receiver receiver) {
+            http.start(self, new Receiver() {
+                @Override
+                public void onFrame(NodeId from, int group, ByteBuffer payload) {
+                    readable.acquireUninterruptibly(payload.remaining());
+                    receiver.onFrame(from, group, payload);
+                }
+
+                @Override
+                public void onUnreachable(NodeId peer) {
+                    receiver.onUnreachable(peer);
+                }
+            });
+        }
+
+        @Override
+        public int maxFrameBytes(Lane lane) {
+            return http.maxFrameBytes(lane);
+        }
+
+        @Override
+        public void members(Collection<Member> peers) {
+            http.members(peers);
+        }
+
+        @Override
+        public void send(NodeId to, Frame frame) {
+            http.send(to, frame);
+        }
+
+        @Override
+        public void flush() {
+            http.flush();
+        }
+
+        @Override
+        public void close() {
+            http.close();
+        }
+    }
+}
