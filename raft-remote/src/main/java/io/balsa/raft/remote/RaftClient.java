@@ -197,7 +197,10 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** How long to wait for one node before trying another; 10 ms to 60 s, 3 s by default. Must exceed the slowest query. */
+        /**
+         * How long to wait for one node before trying another; 10 ms to 60 s, 3 s by default. Must exceed the slowest query.
+         * While a group commits too slowly for it, the wait for its commands doubles, up to 8 times and 60 s.
+         */
         public Builder attemptTimeout(Duration limit) {
             attemptTimeout =
                     inRange("attemptTimeout", limit, Duration.ofMillis(10), Duration.ofMillis(Batch.MAX_WAIT_MILLIS));

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 final class Delivery {
 
     private static final int IMMEDIATE_RETRIES = 2;
+    private static final int MAX_WAIT_FACTOR = 8;
 
     /** Where one group's operations go. */
     private static final class Target {
@@ -36,8 +37,15 @@ final class Delivery {
         private int moves;
         private int turn;
 
-        Target(Link link) {
+        /**
+         * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because each
+         * retry is another entry: with a fixed wait, the retries alone can keep the group too slow.
+         */
+        private long commandWaitNanos;
+
+        Target(Link link, long commandWaitNanos) {
             this.link = link;
+            this.commandWaitNanos = commandWaitNanos;
         }
     }
 
@@ -77,7 +85,8 @@ final class Delivery {
 
     private Target targetOf(Operation operation) {
         return targets.computeIfAbsent(
-                operation.item.group(), group -> new Target(directory.pick(0, link -> !link.isDown)));
+                operation.item.group(),
+                group -> new Target(directory.pick(0, link -> !link.isDown), settings.attemptNanos()));
     }
 
     void flush() {
@@ -102,22 +111,42 @@ final class Delivery {
 
     private void send(Link link) {
         Link.Flight flight = link.nextBatch();
-        int waitMillis = (int) TimeUnit.NANOSECONDS.toMillis(settings.attemptNanos());
+        flight.sentNanos = environment.nanoTime();
+        flight.waitNanos = waitNanosFor(flight.items);
+        int waitMillis = (int) TimeUnit.NANOSECONDS.toMillis(flight.waitNanos);
         byte[] batch = new Batch(settings.cluster(), waitMillis, link.directoryChecksum, flight.items).encode();
         environment.send(
                 link.address,
                 batch,
-                settings.attemptNanos() * 5 / 4,
+                flight.waitNanos * 5 / 4,
                 replies -> clientThread.execute(() -> onReplies(link, flight, replies)),
                 ending -> clientThread.execute(() -> onEnd(link, flight, ending)));
     }
 
+    private long waitNanosFor(List<Item> items) {
+        long waitNanos = settings.attemptNanos();
+        for (Item item : items) {
+            Target target = targets.get(item.group());
+            if (target != null && !item.isRead()) {
+                waitNanos = Math.max(waitNanos, target.commandWaitNanos);
+            }
+        }
+        return waitNanos;
+    }
+
     private void onReplies(Link link, Link.Flight flight, List<Reply> replies) {
+        boolean wasExtended = flight.waitNanos > settings.attemptNanos();
+        boolean recovered = wasExtended && environment.nanoTime() - flight.sentNanos < settings.attemptNanos();
         for (Reply reply : replies) {
             if (reply.status() == Reply.Status.DIRECTORY) {
                 directory.onListing(reply, link, environment.nanoTime());
             } else {
-                flight.take(reply.item()).ifPresent(operation -> onReply(link, operation, reply));
+                flight.take(reply.item()).ifPresent(operation -> {
+                    if (recovered && reply.status() == Reply.Status.OK && !operation.item.isRead()) {
+                        targetOf(operation).commandWaitNanos = settings.attemptNanos();
+                    }
+                    onReply(link, operation, reply);
+                });
             }
         }
     }
@@ -161,6 +190,9 @@ final class Delivery {
         }
         List<Operation> unanswered = flight.end();
         for (Operation operation : unanswered) {
+            if (ending.kind() == Ending.Kind.COMPLETE && !operation.item.isRead()) {
+                extendWait(targetOf(operation), flight.waitNanos);
+            }
             operation.lastProblem = link.address + ": " + ending.message();
             switch (ending.kind()) {
                 case COMPLETE, BROKEN -> onUnknown(operation);
@@ -176,6 +208,12 @@ final class Delivery {
             link.removeQueued(operation -> !targetOf(operation).link.equals(link))
                     .forEach(this::enqueue);
         }
+    }
+
+    private void extendWait(Target target, long expiredNanos) {
+        long maxNanos = Math.min(
+                MAX_WAIT_FACTOR * settings.attemptNanos(), TimeUnit.MILLISECONDS.toNanos(Batch.MAX_WAIT_MILLIS));
+        target.commandWaitNanos = Math.max(target.commandWaitNanos, Math.min(2 * expiredNanos, maxNanos));
     }
 
     private void onUnknown(Operation operation) {

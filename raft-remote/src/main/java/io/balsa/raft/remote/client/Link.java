@@ -136,6 +136,8 @@ final class Link {
     /** A batch in flight. */
     final class Flight {
         final List<Item> items = new ArrayList<>();
+        long sentNanos;
+        long waitNanos;
         private final List<@Nullable Slot> slots = new ArrayList<>();
         private long sizeBytes;
 

@@ -48,6 +48,12 @@ class RemoteSimulationTest {
         sweep(5000);
     }
 
+    /** This cluster commits about 25 entries a second, fewer than the clients would retry with a fixed wait. */
+    @Test
+    void retriesDoNotKeepASlowGroupOverloaded() {
+        assertThat(new Run(151).play()).contains("patient 8");
+    }
+
     @Test
     void aSeedRepeatsExactly() {
         assertThat(new Run(1).play()).isEqualTo(new Run(1).play());
