@@ -67,6 +67,6 @@ final class FairQueue {
     }
 
     private static long costOf(Frame frame) {
-        return frame.sizeBytes() + OVERHEAD_BYTES;
+        return (long) frame.sizeBytes() + OVERHEAD_BYTES;
     }
 }
