@@ -199,7 +199,8 @@ public final class RaftClient implements AutoCloseable {
 
         /**
          * How long to wait for one node before trying another; 10 ms to 60 s, 3 s by default. Must exceed the slowest query.
-         * While a group commits too slowly for it, the wait for its commands doubles, up to 8 times and 60 s.
+         * While a group commits too slowly for it, the wait for its commands doubles, up to a third of the
+         * {@link #timeout} and 60 s. Requests in the same batch share that wait.
          */
         public Builder attemptTimeout(Duration limit) {
             attemptTimeout =

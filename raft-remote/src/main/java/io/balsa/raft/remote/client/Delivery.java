@@ -29,7 +29,9 @@ import java.util.function.BooleanSupplier;
 final class Delivery {
 
     private static final int IMMEDIATE_RETRIES = 2;
-    private static final int MAX_WAIT_FACTOR = 8;
+
+    /** An extended wait leaves time to try other nodes before a request's deadline. */
+    private static final int MIN_ATTEMPTS = 3;
 
     /** Where one group's operations go. */
     private static final class Target {
@@ -211,8 +213,8 @@ final class Delivery {
     }
 
     private void extendWait(Target target, long expiredNanos) {
-        long maxNanos = Math.min(
-                MAX_WAIT_FACTOR * settings.attemptNanos(), TimeUnit.MILLISECONDS.toNanos(Batch.MAX_WAIT_MILLIS));
+        long maxNanos =
+                Math.min(settings.timeoutNanos() / MIN_ATTEMPTS, TimeUnit.MILLISECONDS.toNanos(Batch.MAX_WAIT_MILLIS));
         target.commandWaitNanos = Math.max(target.commandWaitNanos, Math.min(2 * expiredNanos, maxNanos));
     }
 

@@ -21,16 +21,16 @@ class AttemptTimeoutTest {
     private static final Item READ = new Item(Item.Kind.LINEARIZABLE_READ, 7, 0, new byte[1]);
 
     @Test
-    void theWaitDoublesUpToEightTimesWhileCommandsGetNoResult() {
-        Endpoint endpoint = new Endpoint(3000);
+    void theWaitDoublesUpToAThirdOfTheTimeoutWhileCommandsGetNoResult() {
+        Endpoint endpoint = new Endpoint(3000, 30_000);
 
-        assertThat(Stream.generate(() -> endpoint.waitFor(COMMAND, NEVER)).limit(5))
-                .containsExactly(3000, 6000, 12_000, 24_000, 24_000);
+        assertThat(Stream.generate(() -> endpoint.waitFor(COMMAND, NEVER)).limit(4))
+                .containsExactly(3000, 6000, 10_000, 10_000);
     }
 
     @Test
     void theWaitStaysWithinTheProtocolsLimit() {
-        Endpoint endpoint = new Endpoint(40_000);
+        Endpoint endpoint = new Endpoint(40_000, 600_000);
 
         endpoint.waitFor(COMMAND, NEVER);
 
@@ -38,16 +38,25 @@ class AttemptTimeoutTest {
     }
 
     @Test
+    void aShortTimeoutDoesNotShortenTheWait() {
+        Endpoint endpoint = new Endpoint(3000, 4000);
+
+        endpoint.waitFor(COMMAND, NEVER);
+
+        assertThat(endpoint.waitFor(COMMAND, NEVER)).isEqualTo(3000);
+    }
+
+    @Test
     void onlyAPromptResultRestoresTheWait() {
-        Endpoint endpoint = new Endpoint(3000);
+        Endpoint endpoint = new Endpoint(3000, 30_000);
 
         assertThat(Stream.of(NEVER, 4000, 10, 10).map(latency -> endpoint.waitFor(COMMAND, latency)))
                 .containsExactly(3000, 6000, 6000, 3000);
     }
 
     @Test
-    void readsAndOtherGroupsKeepTheConfiguredWait() {
-        Endpoint endpoint = new Endpoint(3000);
+    void batchesOfReadsAndOtherGroupsKeepTheConfiguredWait() {
+        Endpoint endpoint = new Endpoint(3000, 30_000);
 
         endpoint.waitFor(COMMAND, NEVER);
 
@@ -62,10 +71,11 @@ class AttemptTimeoutTest {
         private long nowNanos;
         private int latencyMillis;
 
-        Endpoint(int attemptMillis) {
+        Endpoint(int attemptMillis, int timeoutMillis) {
             List<URI> seeds = List.of(URI.create("http://endpoint.invalid:1"));
             long attemptNanos = TimeUnit.MILLISECONDS.toNanos(attemptMillis);
-            ClientSettings settings = new ClientSettings("shop", seeds, Long.MAX_VALUE, attemptNanos, 10, 1000, 1000);
+            long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+            ClientSettings settings = new ClientSettings("shop", seeds, timeoutNanos, attemptNanos, 10, 1000, 1000);
             delivery = new Delivery(settings, this, Runnable::run, new Directory(seeds));
         }
 
