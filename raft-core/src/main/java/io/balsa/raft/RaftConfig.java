@@ -136,7 +136,7 @@ public final class RaftConfig {
      * and the rest is shared in proportion to the last column. The budget excludes the state machine, its snapshot
      * views, command results, and transport and storage buffers. It also excludes {@linkplain RaftSession sessions},
      * which are replicated state and so have the same limit on every server: 20 MiB, doubled while a snapshot is
-     * written or read.
+     * written or read. A {@link RaftHost} also queues up to {@link #maxPendingBytes} for each congested peer.
      *
      * <p>The minimum is what the other settings need, about 17 times {@link #maxCommandBytes}. Default: a third of the
      * heap, capped at 336 MiB, but never below the minimum.
