@@ -1,5 +1,7 @@
 package io.balsa.raft.remote.client;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.RequestRejectedException;
@@ -13,13 +15,13 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -30,33 +32,26 @@ final class Delivery {
 
     private static final int IMMEDIATE_RETRIES = 2;
 
-    /** An extended wait leaves time to try other nodes before a request's deadline. */
-    private static final int MIN_ATTEMPTS = 3;
+    private static final Set<Ending.Kind> REPLIED =
+            EnumSet.of(Ending.Kind.COMPLETE, Ending.Kind.BUSY, Ending.Kind.TOO_LARGE);
 
-    /** Where one group's operations go. */
-    private static final class Target {
-        private Link link;
-        private int moves;
-        private int turn;
-
-        /**
-         * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because each
-         * retry is another entry: with a fixed wait, the retries alone can keep the group too slow.
-         */
-        private long commandWaitNanos;
-
-        Target(Link link, long commandWaitNanos) {
-            this.link = link;
-            this.commandWaitNanos = commandWaitNanos;
-        }
-    }
+    private static final Set<Reply.Status> FINAL = EnumSet.of(
+            Reply.Status.OK,
+            Reply.Status.TOO_LARGE,
+            Reply.Status.FORBIDDEN,
+            Reply.Status.INVALID,
+            Reply.Status.QUERY_FAILED);
 
     private final ClientSettings settings;
     private final Environment environment;
     private final Executor clientThread;
     private final Directory directory;
+    private final SilenceDetector silence;
     private final Map<Integer, Target> targets = new HashMap<>();
     private final Map<Long, Operation> pending = new LinkedHashMap<>(); // by number: identity hashes are slow to make
+    /** Endpoints that a group has left since the last flush, and that may still queue its operations. */
+    private final Set<Link> vacated = new LinkedHashSet<>();
+
     private long operations;
     private int probes;
 
@@ -65,12 +60,17 @@ final class Delivery {
         this.environment = environment;
         this.clientThread = clientThread;
         this.directory = directory;
+        silence = new SilenceDetector(settings, directory, this::probe);
     }
 
     /** The future never completes within this call. */
     CompletableFuture<byte[]> submit(Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
         Operation operation = new Operation(++operations, item, deadlineNanos, isWithdrawn);
         pending.put(operation.number, operation);
+        Target target = targetOf(operation);
+        if (target.link.isDown && directory.links().stream().anyMatch(link -> !link.isDown)) {
+            move(target, target.next(directory));
+        }
         enqueue(operation);
         return operation.result;
     }
@@ -80,6 +80,7 @@ final class Delivery {
         if (target.link.isDown && !directory.contains(target.link)) {
             target.link = directory.pick(0, link -> !link.isDown);
         }
+        target.onRequest(environment.nanoTime());
         operation.state = Operation.State.QUEUED;
         operation.moves = target.moves;
         target.link.enqueue(operation);
@@ -87,14 +88,18 @@ final class Delivery {
 
     private Target targetOf(Operation operation) {
         return targets.computeIfAbsent(
-                operation.item.group(),
-                group -> new Target(directory.pick(0, link -> !link.isDown), settings.attemptNanos()));
+                operation.item.group(), group -> new Target(directory.pick(0, link -> !link.isDown), settings));
     }
 
     void flush() {
+        for (Link link : vacated) {
+            link.removeQueued(operation -> !targetOf(operation).link.equals(link))
+                    .forEach(this::enqueue);
+        }
+        vacated.clear();
         for (Link link : directory.links()) {
             while (link.canSend()) {
-                send(link);
+                send(link, link.nextBatch());
             }
         }
     }
@@ -105,19 +110,29 @@ final class Delivery {
         for (Link link :
                 List.of(directory.pick(probes, each -> !each.isDown), directory.pick(probes, each -> each.isDown))) {
             if (link.isIdle()) {
-                send(link);
+                probe(link);
             }
         }
         probes++;
     }
 
-    private void send(Link link) {
-        Link.Flight flight = link.nextBatch();
+    private void probe(Link link) {
+        link.nextProbe().ifPresent(flight -> send(link, flight));
+    }
+
+    private void send(Link link, Link.Flight flight) {
         flight.sentNanos = environment.nanoTime();
-        flight.waitNanos = waitNanosFor(flight.items);
-        int waitMillis = (int) TimeUnit.NANOSECONDS.toMillis(flight.waitNanos);
+        flight.waitNanos = settings.attemptNanos();
+        long neededNanos = 0; // a read need not run after its deadline
+        for (Operation operation : flight.operations()) {
+            boolean isRead = operation.item.isRead();
+            flight.waitNanos =
+                    Math.max(flight.waitNanos, isRead ? operation.readWaitNanos : targetOf(operation).commandWaitNanos);
+            neededNanos = Math.max(neededNanos, isRead ? operation.deadlineNanos - flight.sentNanos : Long.MAX_VALUE);
+        }
+        int waitMillis = (int) Math.min(NANOSECONDS.toMillis(flight.waitNanos), NANOSECONDS.toMillis(neededNanos) + 1);
         byte[] batch = new Batch(settings.cluster(), waitMillis, link.directoryChecksum, flight.items).encode();
-        environment.send(
+        flight.abort = environment.send(
                 link.address,
                 batch,
                 flight.waitNanos * 5 / 4,
@@ -125,18 +140,8 @@ final class Delivery {
                 ending -> clientThread.execute(() -> onEnd(link, flight, ending)));
     }
 
-    private long waitNanosFor(List<Item> items) {
-        long waitNanos = settings.attemptNanos();
-        for (Item item : items) {
-            Target target = targets.get(item.group());
-            if (target != null && !item.isRead()) {
-                waitNanos = Math.max(waitNanos, target.commandWaitNanos);
-            }
-        }
-        return waitNanos;
-    }
-
     private void onReplies(Link link, Link.Flight flight, List<Reply> replies) {
+        link.onReply(environment.nanoTime());
         boolean wasExtended = flight.waitNanos > settings.attemptNanos();
         boolean recovered = wasExtended && environment.nanoTime() - flight.sentNanos < settings.attemptNanos();
         for (Reply reply : replies) {
@@ -154,6 +159,9 @@ final class Delivery {
     }
 
     private void onReply(Link link, Operation operation, Reply reply) {
+        if (FINAL.contains(reply.status())) {
+            targetOf(operation).onResult();
+        }
         if (reply.status() == Reply.Status.OK) {
             pending.remove(operation.number);
             operation.result.complete(reply.payload());
@@ -162,14 +170,9 @@ final class Delivery {
         String problem = link.address + ": " + reply.text();
         operation.lastProblem = problem;
         switch (reply.status()) {
-            case REDIRECT -> {
-                Optional<Link> leader = directory.learn(reply.text(), link, environment.nanoTime());
-                operation.lastProblem = link.address + " redirects to " + reply.text()
-                        + (leader.isEmpty() ? ", which is invalid or lacks TLS" : "");
-                retryElsewhere(operation, leader.filter(other -> !other.equals(link)));
-            }
+            case REDIRECT -> onRedirect(link, operation, reply.text());
             case UNAVAILABLE -> retryElsewhere(operation, Optional.empty());
-            case BUSY -> backOff(operation);
+            case BUSY -> onBusy(operation);
             case TOO_LARGE -> failTooLarge(operation);
             case UNKNOWN_GROUP -> onRejected(link, operation, Reason.UNKNOWN_GROUP);
             case DELETED_GROUP -> onRejected(link, operation, Reason.DELETED_GROUP);
@@ -184,38 +187,53 @@ final class Delivery {
         }
     }
 
+    /** A leader that is down gets a probe instead of the operation, which returns to the endpoint that replied. */
+    private void onRedirect(Link link, Operation operation, String address) {
+        Optional<Link> leader = directory.learn(address, link, environment.nanoTime());
+        operation.lastProblem =
+                link.address + " redirects to " + address + (leader.isEmpty() ? ", which is invalid or lacks TLS" : "");
+        operation.leader = leader.orElse(null);
+        operation.wasRedirectedToSender = link.equals(operation.leader);
+        leader.filter(other -> other.isDown).ifPresent(this::probe);
+        retryElsewhere(operation, leader.filter(other -> !other.equals(link)).map(other -> other.isDown ? link : other));
+    }
+
     private void onEnd(Link link, Link.Flight flight, Ending ending) {
-        link.isDown = !EnumSet.of(Ending.Kind.COMPLETE, Ending.Kind.BUSY, Ending.Kind.TOO_LARGE)
-                .contains(ending.kind());
-        if (!link.isDown) {
-            link.seenNanos = environment.nanoTime();
+        if (REPLIED.contains(ending.kind())) {
+            link.onReply(environment.nanoTime());
+        } else if (!flight.isAbandoned) {
+            link.isDown = true;
         }
-        List<Operation> unanswered = flight.end();
-        for (Operation operation : unanswered) {
-            if (ending.kind() == Ending.Kind.COMPLETE && !operation.item.isRead()) {
-                extendWait(targetOf(operation), flight.waitNanos);
+        for (Operation operation : flight.end()) {
+            if (ending.kind() == Ending.Kind.COMPLETE) {
+                extendWait(operation, flight.waitNanos);
             }
             operation.lastProblem = link.address + ": " + ending.message();
             switch (ending.kind()) {
                 case COMPLETE, BROKEN -> onUnknown(operation);
                 case NOT_SENT -> retryElsewhere(operation, Optional.empty());
-                case BUSY -> backOff(operation);
+                case BUSY -> onBusy(operation);
                 case TOO_LARGE -> failTooLarge(operation);
                 case UNAUTHENTICATED -> onRejected(link, operation, Reason.UNAUTHENTICATED);
                 case FORBIDDEN -> onRejected(link, operation, Reason.FORBIDDEN);
                 case WRONG_SERVER -> onRejected(link, operation, Reason.WRONG_SERVER);
             }
         }
-        if (!unanswered.isEmpty()) {
-            link.removeQueued(operation -> !targetOf(operation).link.equals(link))
-                    .forEach(this::enqueue);
+    }
+
+    /** An endpoint of an earlier release ends a batch even while its query runs, so a read's next wait is longer too. */
+    private void extendWait(Operation operation, long expiredNanos) {
+        Target target = targetOf(operation);
+        if (operation.item.isRead()) {
+            operation.readWaitNanos = target.longerThan(expiredNanos);
+        } else {
+            target.commandWaitNanos = Math.max(target.commandWaitNanos, target.longerThan(expiredNanos));
         }
     }
 
-    private void extendWait(Target target, long expiredNanos) {
-        long maxNanos =
-                Math.min(settings.timeoutNanos() / MIN_ATTEMPTS, TimeUnit.MILLISECONDS.toNanos(Batch.MAX_WAIT_MILLIS));
-        target.commandWaitNanos = Math.max(target.commandWaitNanos, Math.min(2 * expiredNanos, maxNanos));
+    private void onBusy(Operation operation) {
+        leaveIfStalled(operation, settings.attemptNanos());
+        backOff(operation);
     }
 
     private void onUnknown(Operation operation) {
@@ -252,7 +270,7 @@ final class Delivery {
     private void retryElsewhere(Operation operation, Optional<Link> hint) {
         moveOn(operation, hint);
         backOff(operation);
-        if (operation.failures <= IMMEDIATE_RETRIES) {
+        if (operation.failures <= IMMEDIATE_RETRIES && !operation.isOver(environment.nanoTime())) {
             enqueue(operation);
         }
     }
@@ -261,10 +279,19 @@ final class Delivery {
     private void moveOn(Operation operation, Optional<Link> hint) {
         Target target = targetOf(operation);
         if (operation.moves == target.moves) {
-            target.moves++;
-            target.link = hint.filter(link -> operation.failures % 8 != 7)
-                    .orElseGet(() -> directory.pick(++target.turn, link -> !link.isDown));
+            move(target, hint.filter(link -> operation.failures % 8 != 7).orElseGet(() -> target.next(directory)));
         }
+    }
+
+    private void leaveIfStalled(Operation operation, long patienceNanos) {
+        if (targetOf(operation).waitedNanos(environment.nanoTime()) >= patienceNanos) {
+            moveOn(operation, Optional.empty());
+        }
+    }
+
+    private void move(Target target, Link link) {
+        vacated.add(target.link);
+        target.moveTo(link);
     }
 
     private void backOff(Operation operation) {
@@ -281,31 +308,29 @@ final class Delivery {
         operation.result.completeExceptionally(failure);
     }
 
-    /** Enforces deadlines and ends backoffs. */
+    /** Enforces deadlines, ends backoffs, and leaves endpoints that are silent or stalled. */
     void tick(long nowNanos) {
         boolean expired = false;
         for (Operation operation : List.copyOf(pending.values())) {
-            if (nowNanos - operation.deadlineNanos >= 0 || operation.isWithdrawn.getAsBoolean()) {
+            if (operation.isOver(nowNanos)) {
                 expired = true;
-                fail(
-                        operation,
-                        operation.mayBeApplied()
-                                ? new OutcomeUnknownException(
-                                        "the request timed out in flight: " + operation.lastProblem)
-                                : operation.rejection != null
-                                        ? operation.rejection
-                                        : Operation.timedOut(operation.lastProblem));
+                leaveIfStalled(operation, Math.min(settings.attemptNanos(), settings.timeoutNanos() / 2));
+                fail(operation, operation.timeoutFailure());
             } else if (operation.state == Operation.State.BACKING_OFF && nowNanos - operation.retryNanos >= 0) {
                 enqueue(operation);
+            } else if (operation.state == Operation.State.QUEUED && operation.item.isRead()) {
+                leaveIfStalled(operation, settings.attemptNanos()); // it may be queued behind a slow query
             }
         }
         if (expired) {
             directory.links().forEach(link -> link.removeQueued(operation -> operation.result.isDone()));
         }
+        directory.links().forEach(link -> link.abortAbandoned(nowNanos));
+        silence.tick(nowNanos);
     }
 
     boolean isIdle() {
-        return pending.isEmpty();
+        return pending.isEmpty() && directory.links().stream().allMatch(Link::isIdle);
     }
 
     void failAll() {

@@ -88,6 +88,19 @@ final class Directory {
         return links.stream().allMatch(link -> addresses.contains(link.address) || isGone(link));
     }
 
+    /** Another endpoint for this turn. One that has never replied may be unreachable, so it comes second. */
+    Link alternativeTo(Link current, int turn) {
+        List<Link> working = links.stream()
+                .filter(link -> !link.isDown && !link.equals(current))
+                .toList();
+        if (working.isEmpty()) {
+            return current.isDown ? pick(turn, link -> true) : current;
+        }
+        List<Link> proven = working.stream().filter(Link::hasReplied).toList();
+        List<Link> candidates = proven.isEmpty() ? working : proven;
+        return candidates.get(Math.floorMod(turn, candidates.size()));
+    }
+
     /** The endpoint for this turn among those that match, or among all if none does. */
     Link pick(int turn, Predicate<Link> preferred) {
         List<Link> matching = links.stream().filter(preferred).toList();

@@ -13,8 +13,14 @@ public interface Environment {
     /** Runs a task on the client's one thread. Called by any thread. */
     void schedule(long delayNanos, Runnable task);
 
-    /** Sends a batch at most once. Calls back in order on any thread, and ends exactly once within the timeout. */
-    void send(URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd);
+    /**
+     * Sends a batch at most once. Calls back in order on any thread, and ends exactly once: at the latest when the
+     * endpoint has been silent for the timeout.
+     *
+     * @return an action that ends the exchange at once, unless it has ended
+     */
+    Runnable send(
+            URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd);
 
     /** How an exchange ended, which decides the fate of its unanswered items. */
     record Ending(Kind kind, String message) {

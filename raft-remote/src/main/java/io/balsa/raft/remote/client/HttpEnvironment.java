@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpCookieStore;
@@ -42,12 +44,14 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private final ScheduledThreadPoolExecutor executor;
     private final Optional<String> token;
     private final Predicate<URI> permitted;
+    private final long requestNanos;
     private volatile @Nullable Thread thread;
 
     public HttpEnvironment(
             ClientSettings settings, Optional<SSLContext> tls, Optional<String> token, Predicate<URI> permitted) {
         this.permitted = permitted;
         this.token = token;
+        requestNanos = settings.timeoutNanos();
         executor = new ScheduledThreadPoolExecutor(1, this::newThread, new ThreadPoolExecutor.DiscardPolicy());
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         QueuedThreadPool threads = new QueuedThreadPool(16, 2);
@@ -59,7 +63,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         tls.ifPresent(factory::setSslContext);
         http.setSslContextFactory(factory);
         http.setHttpCookieStore(new HttpCookieStore.Empty());
-        http.setMaxConnectionsPerDestination(Link.MAX_BATCHES);
+        http.setMaxConnectionsPerDestination(Link.MAX_BATCHES + 1); // and a probe
         http.setConnectTimeout(TimeUnit.NANOSECONDS.toMillis(settings.attemptNanos()));
         http.setIdleTimeout(20_000); // below the endpoint's, so that no batch meets a closing connection
         http.setDestinationIdleTimeout(60_000);
@@ -90,24 +94,28 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public void send(
+    public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
         if (!permitted.test(endpoint)) {
             onEnd.accept(new Ending(Ending.Kind.UNAUTHENTICATED, TOKEN_EXPOSED));
-            return;
+            return () -> {};
         }
         Attempt attempt = new Attempt(onReplies, onEnd);
         try {
-            http.newRequest(endpoint + Batch.PATH)
+            Request request = http.newRequest(endpoint + Batch.PATH)
                     .method("POST")
                     .headers(headers -> token.ifPresent(value -> headers.put("Authorization", "Bearer " + value)))
                     .body(new BytesRequestContent(Batch.CONTENT_TYPE, batch))
-                    .timeout(timeoutNanos, TimeUnit.NANOSECONDS)
-                    .idleTimeout(2 * timeoutNanos, TimeUnit.NANOSECONDS)
-                    .onRequestBegin(request -> attempt.begun = true)
-                    .send(attempt);
+                    .timeout(timeoutNanos + requestNanos, TimeUnit.NANOSECONDS)
+                    .idleTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
+                    .onRequestBegin(begun -> attempt.begun = true);
+            request.send(attempt);
+            return () -> {
+                var unused = request.abort(new TimeoutException("the endpoint does not reply"));
+            };
         } catch (IllegalArgumentException e) {
             onEnd.accept(new Ending(Ending.Kind.NOT_SENT, e.toString()));
+            return () -> {};
         }
     }
 

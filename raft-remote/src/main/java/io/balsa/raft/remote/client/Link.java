@@ -11,7 +11,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ final class Link {
 
     private static final int MAX_BATCHES_PER_FLOW = 3;
     private static final int MAX_BATCH_BYTES = 256 << 10;
+
+    /** An abort costs the connection, so a batch first gets this long to end by itself. */
+    private static final long ABORT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Operations that tend to stall together. */
     private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex) {}
@@ -65,9 +70,15 @@ final class Link {
     /** When the endpoint last replied or was named by another. */
     long seenNanos;
 
+    SilenceDetector.Suspicion suspicion = SilenceDetector.Suspicion.NONE;
+    long suspectedNanos;
+
     private final Map<FlowKey, Flow> flows = new LinkedHashMap<>();
     private final Set<Flow> sendable = new LinkedHashSet<>();
-    private int batches;
+    private final List<Flight> batches = new ArrayList<>(); // oldest first
+    private boolean isProbing;
+    private boolean hasReplied;
+    private long repliedNanos;
 
     Link(URI address) {
         this.address = address;
@@ -84,17 +95,65 @@ final class Link {
     }
 
     boolean canSend() {
-        return batches < MAX_BATCHES && !sendable.isEmpty();
+        return batches.size() < MAX_BATCHES && !sendable.isEmpty();
     }
 
     boolean isIdle() {
-        return batches == 0 && flows.isEmpty();
+        return batches.isEmpty() && flows.isEmpty();
+    }
+
+    void onReply(long nowNanos) {
+        isDown = false;
+        hasReplied = true;
+        repliedNanos = nowNanos;
+        seenNanos = nowNanos;
+        suspicion = SilenceDetector.Suspicion.NONE;
+    }
+
+    boolean hasReplied() {
+        return hasReplied;
+    }
+
+    boolean hasRepliedSince(long nanos) {
+        return hasReplied && repliedNanos - nanos >= 0;
+    }
+
+    /** Since when a batch has been in flight without any reply from the endpoint; empty if none is in flight. */
+    OptionalLong silentSinceNanos() {
+        if (batches.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long sentNanos = batches.get(0).sentNanos;
+        return OptionalLong.of(hasRepliedSince(sentNanos) ? repliedNanos : sentNanos);
+    }
+
+    void abortAll() {
+        List.copyOf(batches).forEach(flight -> flight.abort.run());
+    }
+
+    /** Aborts the batches that hold reads but have no caller left, which makes the endpoint withdraw those reads. */
+    void abortAbandoned(long nowNanos) {
+        for (Flight flight : List.copyOf(batches)) {
+            if (!flight.isAbandoned && nowNanos - flight.sentNanos >= ABORT_AFTER_NANOS && flight.isWasted()) {
+                flight.isAbandoned = true;
+                flight.abort.run();
+            }
+        }
+    }
+
+    /** An empty batch, unless one is in flight. It does not count against {@link #MAX_BATCHES}. */
+    Optional<Flight> nextProbe() {
+        if (isProbing) {
+            return Optional.empty();
+        }
+        isProbing = true;
+        return Optional.of(new Flight());
     }
 
     /** Takes flows in turn. An oversized item travels alone, so that its refusal affects no other. */
     Flight nextBatch() {
         Flight flight = new Flight();
-        batches++;
+        batches.add(flight);
         for (int turns = sendable.size(); turns > 0; turns--) {
             Flow flow = sendable.iterator().next();
             if (!flight.fits(flow.queue.element())) {
@@ -138,6 +197,10 @@ final class Link {
         final List<Item> items = new ArrayList<>();
         long sentNanos;
         long waitNanos;
+        Runnable abort = () -> {};
+        /** Whether it was aborted for lack of callers, so that its ending says nothing about the endpoint. */
+        boolean isAbandoned;
+
         private final List<@Nullable Slot> slots = new ArrayList<>();
         private long sizeBytes;
 
@@ -156,6 +219,23 @@ final class Link {
             }
         }
 
+        /** The unanswered operations, including those that have timed out. */
+        List<Operation> operations() {
+            List<Operation> operations = new ArrayList<>(slots.size());
+            for (Slot slot : slots) {
+                if (slot != null) {
+                    operations.add(slot.operation);
+                }
+            }
+            return operations;
+        }
+
+        private boolean isWasted() {
+            List<Operation> operations = operations();
+            return operations.stream().allMatch(operation -> operation.result.isDone())
+                    && operations.stream().anyMatch(operation -> operation.item.isRead());
+        }
+
         /** The operation at this position, unless it was taken before or has timed out. */
         Optional<Operation> take(int index) {
             Slot slot = index < slots.size() ? slots.set(index, null) : null;
@@ -172,7 +252,9 @@ final class Link {
 
         /** Returns the unanswered operations. */
         List<Operation> end() {
-            batches--;
+            if (!batches.remove(this)) {
+                isProbing = false;
+            }
             List<Operation> unanswered = new ArrayList<>();
             for (int i = 0; i < slots.size(); i++) {
                 take(i).ifPresent(unanswered::add);

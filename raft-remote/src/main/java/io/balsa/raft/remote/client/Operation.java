@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.protocol.Item;
@@ -32,6 +33,15 @@ final class Operation {
     /** How often its group had changed endpoints when this attempt began. */
     int moves;
 
+    /** How long an endpoint waits for this read, if longer than the attempt timeout. */
+    long readWaitNanos;
+
+    /** The endpoint that the last redirect named. */
+    @Nullable
+    Link leader;
+
+    boolean wasRedirectedToSender;
+
     String lastProblem = "no endpoint replied";
     Set<URI> rejectedBy = Set.of();
 
@@ -47,6 +57,26 @@ final class Operation {
 
     boolean mayBeApplied() {
         return state == State.IN_FLIGHT && !item.isRead();
+    }
+
+    boolean isOver(long nowNanos) {
+        return nowNanos - deadlineNanos >= 0 || isWithdrawn.getAsBoolean();
+    }
+
+    RuntimeException timeoutFailure() {
+        if (mayBeApplied()) {
+            return new OutcomeUnknownException("the request timed out in flight: " + lastProblem + advice());
+        }
+        return rejection != null ? rejection : timedOut(lastProblem + advice());
+    }
+
+    private String advice() {
+        if (leader == null || (leader.hasReplied() && !wasRedirectedToSender)) {
+            return "";
+        }
+        return "; this client has not reached the leader at " + leader.address
+                + ": advertise a reachable address of its own on each endpoint or, behind a load balancer, set"
+                + " forwardProposals on every node";
     }
 
     static long backoffNanos(int failures) {

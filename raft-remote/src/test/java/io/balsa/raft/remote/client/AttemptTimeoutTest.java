@@ -98,7 +98,7 @@ class AttemptTimeoutTest {
         }
 
         @Override
-        public void send(
+        public Runnable send(
                 URI endpoint,
                 byte[] batch,
                 long timeoutNanos,
@@ -112,6 +112,7 @@ class AttemptTimeoutTest {
                 onReplies.accept(List.of(Reply.of(0, Reply.Status.OK, "")));
             }
             onEnd.accept(Ending.COMPLETE);
+            return () -> {};
         }
     }
 }

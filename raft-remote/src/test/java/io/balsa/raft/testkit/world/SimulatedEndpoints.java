@@ -62,7 +62,7 @@ final class SimulatedEndpoints implements Environment {
     }
 
     @Override
-    public void send(
+    public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
         Connection connection = new Connection(onReplies, onEnd);
         schedule(fails() ? random.nextLong(50 * MILLISECOND) : timeoutNanos, () -> connection.end(Ending.Kind.BROKEN));
@@ -74,6 +74,7 @@ final class SimulatedEndpoints implements Environment {
                         .ifPresentOrElse(
                                 server -> connection.serve(server, Batch.decode(batch)),
                                 () -> connection.end(Ending.Kind.NOT_SENT)));
+        return () -> connection.end(Ending.Kind.BROKEN);
     }
 
     private boolean fails() {

@@ -1,0 +1,71 @@
+package io.balsa.raft.remote.client;
+
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Tells a silent endpoint from a slow one. After one interval without a reply it probes the endpoint, which a slow one
+ * answers at once. After two it probes all others. After three, if another has replied, the fault is not the client's
+ * own network: it aborts the endpoint's batches, so that they are retried elsewhere. Confined to the client's thread.
+ */
+final class SilenceDetector {
+
+    private static final int INTERVALS = 3;
+
+    /** A short timeout must not make a distant endpoint look silent. */
+    private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** How far the check of an endpoint has come. Any reply resets it. */
+    enum Suspicion {
+        NONE,
+        PROBED,
+        OTHERS_PROBED
+    }
+
+    private final Directory directory;
+    private final Consumer<Link> probe;
+    private final long intervalNanos;
+
+    SilenceDetector(ClientSettings settings, Directory directory, Consumer<Link> probe) {
+        this.directory = directory;
+        this.probe = probe;
+        // Half of a request's time is left for another node.
+        intervalNanos = Math.min(
+                settings.attemptNanos() / INTERVALS,
+                Math.max(settings.timeoutNanos() / 2 / INTERVALS, MIN_INTERVAL_NANOS));
+    }
+
+    void tick(long nowNanos) {
+        for (Link link : directory.links()) {
+            OptionalLong sinceNanos = link.silentSinceNanos();
+            if (sinceNanos.isEmpty()) {
+                link.suspicion = Suspicion.NONE;
+            } else if (nowNanos - (link.suspicion == Suspicion.NONE ? sinceNanos.getAsLong() : link.suspectedNanos)
+                    >= intervalNanos) {
+                escalate(link, nowNanos);
+            }
+        }
+    }
+
+    private void escalate(Link link, long nowNanos) {
+        switch (link.suspicion) {
+            case NONE -> {
+                link.suspicion = Suspicion.PROBED;
+                link.suspectedNanos = nowNanos;
+                probe.accept(link);
+            }
+            case PROBED -> {
+                link.suspicion = Suspicion.OTHERS_PROBED;
+                link.suspectedNanos = nowNanos;
+                directory.links().forEach(probe);
+            }
+            case OTHERS_PROBED -> {
+                if (directory.links().stream().anyMatch(other -> other.hasRepliedSince(link.suspectedNanos))) {
+                    link.suspicion = Suspicion.NONE;
+                    link.abortAll();
+                }
+            }
+        }
+    }
+}

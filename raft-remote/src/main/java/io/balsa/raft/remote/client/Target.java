@@ -1,0 +1,69 @@
+package io.balsa.raft.remote.client;
+
+import io.balsa.raft.remote.protocol.Batch;
+import java.util.concurrent.TimeUnit;
+
+/** The endpoint to which one group's operations go, and how long they wait there. Confined to the client's thread. */
+final class Target {
+
+    /** An extended wait leaves time to try other nodes before a request's deadline. */
+    private static final int MIN_ATTEMPTS = 3;
+
+    Link link;
+    int moves;
+
+    /**
+     * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because each
+     * retry is another entry: with a fixed wait, the retries alone can keep the group too slow.
+     */
+    long commandWaitNanos;
+
+    private final ClientSettings settings;
+    private int turn;
+    private boolean isWaiting;
+    private long waitingSinceNanos;
+
+    Target(Link link, ClientSettings settings) {
+        this.link = link;
+        this.settings = settings;
+        commandWaitNanos = settings.attemptNanos();
+    }
+
+    void moveTo(Link other) {
+        link = other;
+        moves++;
+        isWaiting = false;
+    }
+
+    /** The endpoint to try after the current one. */
+    Link next(Directory directory) {
+        return directory.alternativeTo(link, ++turn);
+    }
+
+    void onRequest(long nowNanos) {
+        if (!isWaiting) {
+            isWaiting = true;
+            waitingSinceNanos = nowNanos;
+        }
+    }
+
+    void onResult() {
+        isWaiting = false;
+    }
+
+    /**
+     * How long the group has had no result, for a caller that is waiting now. It counts across operations, because
+     * callers with short deadlines each give up before an attempt has expired.
+     */
+    long waitedNanos(long nowNanos) {
+        onRequest(nowNanos);
+        return nowNanos - waitingSinceNanos;
+    }
+
+    /** The wait that follows one that has expired. */
+    long longerThan(long expiredNanos) {
+        long maxNanos =
+                Math.min(settings.timeoutNanos() / MIN_ATTEMPTS, TimeUnit.MILLISECONDS.toNanos(Batch.MAX_WAIT_MILLIS));
+        return Math.min(2 * expiredNanos, maxNanos);
+    }
+}

@@ -1,0 +1,153 @@
+package io.balsa.raft.remote.client;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Reply;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Endpoints on virtual time, each with a fixed behaviour. A result is the number of the endpoint that gave it. */
+final class ScriptedEndpoints implements Environment {
+
+    static final int SLOW_MILLIS = 5000;
+
+    enum Behaviour {
+        PROMPT,
+        /** Neither replies nor closes its connections. */
+        SILENT,
+        /** Answers probes, but has no result for any item. */
+        STALLED,
+        BUSY,
+        /** Keeps the response open until the results are there. */
+        SLOW,
+        /** Like an earlier release, ends the response after the batch's wait. */
+        SLOW_AND_OLD,
+        REDIRECTS_TO_FIRST
+    }
+
+    private record Task(long dueNanos, long number, Runnable action) {}
+
+    final Behaviour[] behaviours;
+    /** The receiver of each batch that had items. */
+    final List<Integer> receivers = new ArrayList<>();
+
+    final List<Integer> waits = new ArrayList<>();
+    int aborts;
+
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
+    private long nowNanos;
+    private long scheduled;
+
+    ScriptedEndpoints(Behaviour... behaviours) {
+        this.behaviours = behaviours;
+    }
+
+    /** A client that has all endpoints as seeds, and the default attempt timeout. */
+    ClientCore client(int timeoutMillis) {
+        List<URI> seeds = IntStream.range(0, behaviours.length)
+                .mapToObj(ScriptedEndpoints::address)
+                .toList();
+        long timeoutNanos = MILLISECONDS.toNanos(timeoutMillis);
+        return new ClientCore(
+                new ClientSettings("shop", seeds, timeoutNanos, MILLISECONDS.toNanos(3000), 100, 1000, 1000), this);
+    }
+
+    private static URI address(int number) {
+        return URI.create("http://endpoint.invalid:" + (number + 1));
+    }
+
+    long nowMillis() {
+        return nowNanos / 1_000_000;
+    }
+
+    void pass(int millis) {
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        in(millis, () -> passed.complete(null));
+        finish(passed);
+    }
+
+    void finish(CompletableFuture<?> request) {
+        while (!request.isDone()) {
+            Task task = tasks.remove();
+            nowNanos = task.dueNanos;
+            task.action.run();
+        }
+    }
+
+    void in(long millis, Runnable task) {
+        schedule(MILLISECONDS.toNanos(millis), task);
+    }
+
+    @Override
+    public long nanoTime() {
+        return nowNanos;
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        tasks.add(new Task(nowNanos + delayNanos, scheduled++, task));
+    }
+
+    @Override
+    public Runnable send(
+            URI endpoint, byte[] bytes, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        int number = endpoint.getPort() - 1;
+        Batch batch = Batch.decode(bytes);
+        Exchange exchange = new Exchange(batch.items().size(), onReplies, onEnd, new AtomicBoolean());
+        if (!batch.items().isEmpty()) {
+            receivers.add(number);
+            waits.add(batch.waitMillis());
+        }
+        if (behaviours[number] == Behaviour.SILENT) {
+            schedule(timeoutNanos, () -> exchange.end(Ending.Kind.BROKEN));
+        } else if (batch.items().isEmpty()) {
+            in(1, () -> exchange.end(Ending.Kind.COMPLETE));
+        } else {
+            serve(number, batch.waitMillis(), exchange);
+        }
+        return () -> {
+            aborts++;
+            exchange.end(Ending.Kind.BROKEN);
+        };
+    }
+
+    private void serve(int number, int waitMillis, Exchange exchange) {
+        Runnable succeed = () -> exchange.reply(Reply.Status.OK, String.valueOf(number));
+        Runnable expire = () -> exchange.end(Ending.Kind.COMPLETE);
+        switch (behaviours[number]) {
+            case PROMPT -> in(1, succeed);
+            case STALLED -> in(waitMillis, expire);
+            case BUSY -> in(1, () -> exchange.end(Ending.Kind.BUSY));
+            case SLOW -> in(SLOW_MILLIS, succeed);
+            case SLOW_AND_OLD -> in(Math.min(SLOW_MILLIS, waitMillis), SLOW_MILLIS < waitMillis ? succeed : expire);
+            default -> in(1, () -> exchange.reply(Reply.Status.REDIRECT, address(0).toString()));
+        }
+    }
+
+    private record Exchange(int items, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd, AtomicBoolean ended) {
+
+        void reply(Reply.Status status, String text) {
+            if (!ended.get()) {
+                onReplies.accept(IntStream.range(0, items)
+                        .mapToObj(item -> Reply.of(item, status, text))
+                        .toList());
+                end(Ending.Kind.COMPLETE);
+            }
+        }
+
+        void end(Ending.Kind kind) {
+            if (!ended.getAndSet(true)) {
+                onEnd.accept(new Ending(kind, kind.name()));
+            }
+        }
+    }
+}
