@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.world;
 import static io.balsa.raft.testkit.world.HostCluster.PATIENCE;
 import static io.balsa.raft.testkit.world.HostCluster.TIMEOUT;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
@@ -110,10 +111,9 @@ final class BusyEpisodes {
         writeToAll(8);
         cluster.settle();
         SimulatedHost host = cluster.pick(cluster.hosts);
-        host.runtime().close();
-        host.crash();
+        host.close();
         if (cluster.groups.stream().allMatch(group -> group.survives(host))) {
-            host.corruptLog();
+            host.files().flipLogBit();
         }
     }
 
@@ -151,7 +151,7 @@ final class BusyEpisodes {
     }
 
     private void strike(SimulatedHost host, SimulatedGroup group) {
-        switch (draws.nextInt(13)) {
+        switch (draws.nextInt(17)) {
             case 0 -> host.crash();
             case 1, 2 -> host.faults.cutPowerAfter((int) draws.logUniform(1, 60));
             case 3 -> host.faults.failSync();
@@ -165,11 +165,19 @@ final class BusyEpisodes {
                 var unused = host.runtime().balanceLeaders();
             }
             case 11 -> host.delayConsensus(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
+            case 12 -> cluster.links.limit(host, draws.logUniform(4 << 10, 64 << 10));
+            case 13 -> host.faults.cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
+            case 14 -> host.replica(group).ifPresent(SimulatedReplica::replaceListener);
+            case 15 -> host.replica(group).ifPresent(BusyEpisodes::raiseLevel);
             default -> {
                 host.replica(group).ifPresent(group::startWrite);
                 CompletableFuture<?> restart = host.runtime().restart(group.id);
                 cluster.await("G3", "a restart of " + group, PATIENCE, () -> restart.isDone() || !host.isUp());
             }
         }
+    }
+
+    private static void raiseLevel(SimulatedReplica replica) {
+        var unused = replica.node.features().activate(new Levels(Levels.LATEST_LIBRARY, replica.level() + 1));
     }
 }

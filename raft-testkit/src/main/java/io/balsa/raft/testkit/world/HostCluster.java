@@ -110,6 +110,7 @@ final class HostCluster {
                     PATIENCE,
                     () -> host.logBytes() <= SimulatedHost.MAX_LOG_BYTES);
         }
+        groups.forEach(group -> group.application.awaitSettled());
         await(
                 "G2",
                 "all groups to converge and quiesce",

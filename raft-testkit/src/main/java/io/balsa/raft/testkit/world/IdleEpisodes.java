@@ -65,9 +65,10 @@ final class IdleEpisodes {
         SimulatedHost victim = pickLeadingHost();
         List<SimulatedGroup> led = ledBy(victim);
         if (draws.chance(0.2)) {
-            victim.runtime().close();
+            victim.close();
+        } else {
+            victim.crash();
         }
-        victim.crash();
         if (draws.chance(0.7)) { // otherwise it is back before its beats are missed
             awaitFailover(victim, led);
             awaitQuiescenceWithout(victim);

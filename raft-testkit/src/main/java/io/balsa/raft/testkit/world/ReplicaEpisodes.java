@@ -27,8 +27,7 @@ final class ReplicaEpisodes {
 
     /** Frames from and to the old replica arrive again after its deletion, and after its successor has joined (G4). */
     void deleteAndRejoin() {
-        SimulatedGroup group = cluster.pick(
-                cluster.groups.stream().filter(each -> each.hosts.size() >= 3).toList());
+        SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost host = cluster.pick(group.hosts);
         if (cluster.finish("a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
             throw new Violation("G4", host + " deleted a replica that " + group + " counts on");

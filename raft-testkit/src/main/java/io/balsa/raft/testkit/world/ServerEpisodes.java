@@ -12,6 +12,9 @@ final class ServerEpisodes {
         IdleEpisodes idle = new IdleEpisodes(cluster);
         BusyEpisodes busy = new BusyEpisodes(cluster);
         ReplicaEpisodes replicas = new ReplicaEpisodes(cluster);
+        StorageEpisodes storage = new StorageEpisodes(cluster);
+        LinkEpisodes links = new LinkEpisodes(cluster);
+        LeaderEpisodes leaders = new LeaderEpisodes(cluster);
         return List.of(
                 new Episode("idleness", idle::stayIdle),
                 new Episode("host crash", idle::crashHost),
@@ -27,6 +30,17 @@ final class ServerEpisodes {
                 new Episode("full disk", busy::fillDisk),
                 new Episode("corruption", busy::corruptLog),
                 new Episode("rejoin", replicas::deleteAndRejoin),
-                new Episode("late join", replicas::joinLate));
+                new Episode("late join", replicas::joinLate),
+                new Episode("catch-up", storage::catchUp),
+                new Episode("congestion", links::congest),
+                new Episode("late signals", links::delaySignals),
+                new Episode("inherited commands", leaders::inheritCommands),
+                new Episode("overwritten activation", leaders::overwriteActivation));
+    }
+
+    /** A group that survives the loss of any host. The first group always does. */
+    static SimulatedGroup pickReplicated(HostCluster cluster) {
+        return cluster.pick(
+                cluster.groups.stream().filter(group -> group.hosts.size() >= 3).toList());
     }
 }

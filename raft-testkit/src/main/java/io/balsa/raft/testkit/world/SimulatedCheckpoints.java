@@ -35,13 +35,20 @@ final class SimulatedCheckpoints {
     private static final int FILE_BYTES = 1500;
     private static final int IDENTITY_FORMAT_AT = 8;
 
+    private final String path;
     private final Disk directory;
     private final BooleanSupplier diskFull;
     private final Coverage coverage;
     private final Map<String, byte[]> written = new TreeMap<>();
 
     SimulatedCheckpoints(SimulatedDisk disk, BooleanSupplier diskFull, Coverage coverage) {
-        directory = disk.directory(DIRECTORY);
+        this(disk, DIRECTORY, diskFull, coverage);
+    }
+
+    /** For one of several state machines on a disk, each with a directory of its own. */
+    SimulatedCheckpoints(SimulatedDisk disk, String path, BooleanSupplier diskFull, Coverage coverage) {
+        this.path = path;
+        directory = disk.directory(path);
         this.diskFull = diskFull;
         this.coverage = coverage;
     }
@@ -89,7 +96,7 @@ final class SimulatedCheckpoints {
             }
         }
         written.put(name, content);
-        return SnapshotFile.immutable(Path.of(DIRECTORY, name), () -> new ByteArrayInputStream(content));
+        return SnapshotFile.immutable(Path.of(path, name), () -> new ByteArrayInputStream(content));
     }
 
     /** Joins the files to the stream that they were cut from. */
@@ -110,7 +117,7 @@ final class SimulatedCheckpoints {
 
     private boolean link(SnapshotFiles files, String name) throws IOException {
         deleteIfPresent(STAGED);
-        return files.link(name, Path.of(DIRECTORY, STAGED));
+        return files.link(name, Path.of(path, STAGED));
     }
 
     private byte[] readStaged() throws IOException {

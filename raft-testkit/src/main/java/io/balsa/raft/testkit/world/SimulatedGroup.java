@@ -26,6 +26,7 @@ final class SimulatedGroup {
     final int id;
     final Membership initial;
     final SafetyOracle oracle;
+    final GroupApplication application;
 
     /** The hosts that must have a replica. */
     final List<SimulatedHost> hosts;
@@ -41,6 +42,7 @@ final class SimulatedGroup {
         this.hosts = hosts;
         initial = Membership.ofVoters(hosts.stream().map(host -> host.member).toList());
         oracle = new SafetyOracle(initial, cluster.plan.config());
+        application = new GroupApplication(cluster, this);
     }
 
     /** The running replicas on these hosts. */

@@ -10,7 +10,6 @@ import io.balsa.raft.runtime.host.HostRuntime;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
-import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
@@ -18,15 +17,13 @@ import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.transport.Transport;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A real {@link HostRuntime} with its shared log on a simulated disk, across crashes and restarts. */
@@ -35,6 +32,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     static final String CLUSTER = "simulated";
 
     private static final int SEGMENT_BYTES = 4 << 10;
+    private static final int SCRUBBED_BYTES_PER_SECOND = 64 << 10;
     private static final int MAX_LIVE_BYTES = 2 * SEGMENT_BYTES;
 
     /** As much garbage as live entries, three segments in use, and two for the unused ends of segments. */
@@ -48,16 +46,20 @@ final class SimulatedHost implements WorldScheduler.Host {
     private final SimulatedDisk disk;
     private final ServerClock clock;
     private final HostParts.Limits limits;
+    private final boolean scrubs;
     private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
     private final SortedMap<Integer, Long> dataByGroup =
             new TreeMap<>(); // the store that the application's data belongs to
+    private final SortedMap<Integer, ReplicaDatabase> databases = new TreeMap<>();
     private final Set<Long> deletedStores = new TreeSet<>();
 
     private WorldScheduler threads;
+    private ListenerThreads listeners;
     private @Nullable HostRuntime runtime;
     private long pausedUntilNanos;
     private long backlogUntilNanos;
     private boolean starting;
+    private boolean full;
     private int crashes;
 
     SimulatedHost(HostCluster cluster, int number) {
@@ -74,7 +76,9 @@ final class SimulatedHost implements WorldScheduler.Host {
         int crowd = draws.nextInt(6); // of at most five groups
         limits = new HostParts.Limits(
                 1 + draws.nextInt(2), 2, 1, 1 << draws.nextInt(4), crowd, group -> group == dedicated);
+        scrubs = draws.nextBoolean();
         threads = new WorldScheduler(cluster.world, this);
+        listeners = new ListenerThreads(this, draws);
     }
 
     boolean isUp() {
@@ -100,13 +104,13 @@ final class SimulatedHost implements WorldScheduler.Host {
         HostStorage storage = SharedFileStorage.builder(disk)
                 .segmentBytes(SEGMENT_BYTES)
                 .maxLiveBytes(MAX_LIVE_BYTES)
-                .scrubBytesPerSecond(0)
+                .scrubBytesPerSecond(scrubs ? SCRUBBED_BYTES_PER_SECOND : 0)
                 .build();
         HostParts parts = new HostParts(
                 CLUSTER,
                 member.id(),
                 storage,
-                cluster.network.transport(),
+                new BoundedTransport(this),
                 cluster.plan.config(),
                 this::build,
                 this::deleteData,
@@ -136,6 +140,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     /** Ends this host's faults, and restarts it or its stopped replicas. */
     void repair() {
         faults.calm();
+        full = false;
         disk.capacity(Long.MAX_VALUE);
         cluster.pass(Math.max(pausedUntilNanos, backlogUntilNanos) - cluster.world.nowNanos());
         if (!isUp()) {
@@ -174,6 +179,16 @@ final class SimulatedHost implements WorldScheduler.Host {
         return pausedUntilNanos > cluster.world.nowNanos();
     }
 
+    /** Shuts the host down cleanly, and ends its process. By then its listeners have lost every leadership (E2). */
+    void close() {
+        listeners.stopDelaying();
+        runtime().close();
+        if (!replicas.values().stream().allMatch(SimulatedReplica::hasCurrentListener)) {
+            throw new Violation("E2", this + " is closed, but a listener still holds a leadership");
+        }
+        crash();
+    }
+
     /** Ends the process. The peers' transports notice only if the machine keeps running. */
     void crash() {
         SimulatedDisk.Crash mode = draws.chance(0.3) ? SimulatedDisk.Crash.PROCESS_ONLY : CrashModes.any(draws);
@@ -181,12 +196,15 @@ final class SimulatedHost implements WorldScheduler.Host {
         crashes++;
         threads.kill();
         threads = new WorldScheduler(cluster.world, this);
+        listeners.kill();
+        listeners = new ListenerThreads(this, draws);
         cluster.network.unplug(number);
         replicas.keySet().forEach(group -> cluster.groups.get(group - 1).oracle.onCrash(member.id()));
         replicas.clear();
         runtime = null;
         faults.restarted();
         disk.crash(mode, draws);
+        databases.values().forEach(ReplicaDatabase::crash);
 
         if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
             cluster.network.refuseFor(number);
@@ -203,49 +221,48 @@ final class SimulatedHost implements WorldScheduler.Host {
         }
     }
 
-    // --- the shared log ---
+    // --- the application ---
+
+    /** Half of the listeners run directly on the replica's threads, where they see every intermediate state. */
+    Executor listenerExecutor() {
+        return draws.nextBoolean() ? Runnable::run : listeners;
+    }
+
+    ReplicaDatabase database(SimulatedGroup group) {
+        return databases.computeIfAbsent(group.id, id -> new ReplicaDatabase(this, group, draws));
+    }
+
+    SimulatedCheckpoints checkpoints(SimulatedGroup group) {
+        return new SimulatedCheckpoints(disk, "checkpoint-" + group.id, () -> full, cluster.coverage);
+    }
+
+    /** One disk operation on behalf of the application, which any armed fault may hit. */
+    void touchDisk() {
+        try {
+            disk.list();
+        } catch (IOException e) {
+            throw new StorageException("cannot access the application's data", e);
+        }
+    }
+
+    // --- the store ---
 
     void fillDisk() {
         cluster.world.tell(this, () -> "has a full disk");
+        full = true;
         disk.capacity(disk.usedBytes());
     }
 
     long logBytes() {
-        long bytes = 0;
-        try {
-            for (String name : segments()) {
-                try (DiskFile file = disk.open(name)) {
-                    bytes += file.size();
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes;
+        return files().logBytes();
     }
 
-    /** Flips a bit of the log. Call it after a clean shutdown: otherwise a corrupt last batch looks like a torn one. */
-    void corruptLog() {
-        cluster.groups.stream()
-                .filter(group -> group.hosts.contains(this))
-                .forEach(group -> group.oracle.onDamaged(member.id()));
-        try {
-            String name = cluster.pick(segments());
-            try (DiskFile file = disk.open(name)) {
-                long offset = draws.logUniform(512, 511 + file.size()) - 512; // mostly early: the end may be unused
-
-                cluster.world.tell(this, () -> "has a flipped bit in " + name + " at " + offset);
-                ByteBuffer one = file.readAll(ByteBuffer.allocate(1), offset);
-                file.writeAll(one.put(0, (byte) (one.get(0) ^ 1)), offset);
-                file.force();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    HostFiles files() {
+        return new HostFiles(this, disk);
     }
 
-    private List<String> segments() throws IOException {
-        return disk.list().stream().filter(name -> name.endsWith(".seg")).toList();
+    boolean scrubs() {
+        return scrubs;
     }
 
     // --- checks ---
@@ -269,11 +286,8 @@ final class SimulatedHost implements WorldScheduler.Host {
     }
 
     private void deleteData(int group) {
-        try {
-            disk.list(); // an armed fault may hit here
-        } catch (IOException e) {
-            throw new StorageException("cannot delete the application's data", e);
-        }
+        touchDisk();
+        databases.remove(group);
         Optional.ofNullable(dataByGroup.remove(group)).ifPresent(deletedStores::add);
         if (starting) {
             cluster.coverage.count(HostCounter.DELETIONS_RESUMED);

@@ -1,8 +1,7 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.Command;
+import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -12,6 +11,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
@@ -19,7 +19,10 @@ import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
@@ -27,11 +30,11 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.transport.Transport;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** One incarnation of a group's replica on a simulated host. It reports to the group's oracle. */
 final class SimulatedReplica implements Probe {
@@ -50,10 +53,15 @@ final class SimulatedReplica implements Probe {
     private final SafetyOracle oracle;
     private final NodeId id;
     private final Seams seams;
+    private final CounterMachine machine;
+    private final Optional<SimulatedDatabase.Connection> database;
     private boolean running;
     private boolean quiescent;
     private boolean failing;
-    private long count;
+    private CheckedListener listener;
+    private LeadershipListener.Registration registration;
+    private @Nullable Runnable onActivation;
+    private long publishedSnapshots;
     private long sent;
 
     SimulatedReplica(
@@ -69,15 +77,21 @@ final class SimulatedReplica implements Probe {
         cluster = host.cluster;
         oracle = group.oracle;
         id = host.member.id();
+        machine = new CounterMachine(group, inApply);
+        boolean durable = group.application.has(Trait.DURABLE);
+        database = durable ? Optional.of(host.database(group).connect(machine)) : Optional.empty();
+        NodeParts.Options options = NodeParts.Options.DEFAULT;
         NodeParts parts = new NodeParts(
                 NodeIdentity.groupName(SimulatedHost.CLUSTER, group.id),
                 id,
                 initial,
-                new Machine(),
+                withTraits(),
                 new Store(storage),
                 transport,
                 cluster.plan.config(),
-                Runnable::run);
+                Runnable::run,
+                new EventEmitter(id),
+                durable && host.database(group).takeRebuildRequest() ? options.withRebuildState() : options);
         node = new NodeRuntime(
                 parts,
                 new Seams(
@@ -86,7 +100,40 @@ final class SimulatedReplica implements Probe {
                                 this::schedule,
                                 seams.probe(),
                                 seams.hosting())
-                        .withProbe(this));
+                        .withProbe(this),
+                GroupApplication.LEVELS);
+        listener = new CheckedListener(this);
+        registration = register(listener);
+    }
+
+    private StateMachine withTraits() {
+        Optional<SimulatedCheckpoints> checkpoints =
+                group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
+        HostedMachine hosted =
+                new HostedMachine(machine, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
+        return group.application.has(Trait.BATCH_APPLY) ? hosted.batched() : hosted.unbatched();
+    }
+
+    private LeadershipListener.Registration register(CheckedListener added) {
+        group.application.watch(added);
+        return node.onLeadership(added, host.listenerExecutor());
+    }
+
+    /** Removes the leadership listener and adds another, in whatever role the replica is. */
+    void replaceListener() {
+        listener.onRemoved();
+        registration.close();
+        listener = new CheckedListener(this);
+        registration = register(listener);
+    }
+
+    boolean hasCurrentListener() {
+        return listener.isCurrent();
+    }
+
+    /** Runs the action when this replica next appends an activation, before it sends the entry. */
+    CompletableFuture<Void> onNextActivation(Runnable action) {
+        return CompletableFuture.runAsync(action, task -> onActivation = task);
     }
 
     private AgentScheduler.Handle schedule(Agent agent, AgentScheduler.FailureHandler handler) {
@@ -133,7 +180,20 @@ final class SimulatedReplica implements Probe {
     }
 
     long count() {
-        return count;
+        return machine.count();
+    }
+
+    int level() {
+        return machine.level();
+    }
+
+    boolean isUnderRepair() {
+        return oracle.isMending(id);
+    }
+
+    /** How many snapshots it has taken or received. */
+    long publishedSnapshots() {
+        return publishedSnapshots;
     }
 
     long sentMessages() {
@@ -179,6 +239,15 @@ final class SimulatedReplica implements Probe {
             }
         }
         oracle.onReady(id, core, ready);
+        Runnable action = onActivation;
+        if (action != null && ready.entries().stream().anyMatch(SimulatedReplica::isActivation)) {
+            onActivation = null;
+            action.run();
+        }
+    }
+
+    private static boolean isActivation(EntryRun run) {
+        return run.kind() == EntryKind.SESSION && SessionRequest.isOfTheFuture(run.payload(run.firstIndex()));
     }
 
     @Override
@@ -195,16 +264,45 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onApplied(EntryRun run, long index, byte[] result) {
         oracle.onApplied(id, run, index, result);
+        group.application.onApplied(run, index, result);
+        listener.onApplied(run.term());
+    }
+
+    @Override
+    public void onApplying(EntryRun run, long firstIndex, long lastIndex) {
+        if (run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+            for (long index = firstIndex; index <= lastIndex; index++) {
+                group.application.onApplied(run, index, new byte[0]);
+            }
+        }
+    }
+
+    @Override
+    public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
+        database.ifPresent(open -> open.requireIdle("returns results from"));
+    }
+
+    @Override
+    public void onResumed(LogPosition last) {
+        cluster.world.tell(this, () -> "resumes its database after " + last);
+        cluster.coverage.count(HostCounter.DATABASES_RESUMED);
+        oracle.onResumed(id, last);
     }
 
     @Override
     public void onSnapshotTaken(SnapshotInfo snapshot) {
+        cluster.world.tell(this, () -> "has taken a " + snapshot);
         cluster.coverage.count(Counter.SNAPSHOTS_TAKEN);
+        publishedSnapshots++;
         oracle.onSnapshotTaken(id, snapshot);
     }
 
     @Override
     public void onSnapshotReceived(SnapshotInfo snapshot) {
+        if (snapshot.sizeBytes() > GroupApplication.SMALL_SNAPSHOT_BYTES) {
+            cluster.coverage.count(HostCounter.LARGE_SNAPSHOTS);
+        }
+        publishedSnapshots++;
         oracle.onSnapshotReceived(id, snapshot);
     }
 
@@ -223,7 +321,8 @@ final class SimulatedReplica implements Probe {
     String describe() {
         RaftStatus status = node.status();
         return host + ": " + (quiescent ? "quiescent " : "") + status.role() + " in term " + status.term()
-                + ", applied " + status.appliedIndex() + " of " + status.lastIndex();
+                + ", applied " + status.appliedIndex() + " of " + status.lastIndex()
+                + (isUnderRepair() ? ", under repair" : "");
     }
 
     @Override
@@ -265,32 +364,6 @@ final class SimulatedReplica implements Probe {
             running = false;
             oracle.onCrash(id);
             super.close();
-        }
-    }
-
-    private final class Machine implements StateMachine {
-
-        @Override
-        public byte[] apply(Command command) {
-            inApply.reach();
-            group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count);
-            return state();
-        }
-
-        private byte[] state() {
-            return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
-        }
-
-        @Override
-        public Optional<SnapshotWriter> snapshot() {
-            oracle.onCaptured(id);
-            byte[] state = state();
-            return Optional.of(out -> out.write(state));
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            count = ByteBuffer.wrap(in.readAllBytes()).getLong();
         }
     }
 }
