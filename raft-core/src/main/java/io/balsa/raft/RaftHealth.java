@@ -40,7 +40,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** One of its threads has made no progress for {@link RaftConfig#silenceThreshold}. */
         STALLED,
         /** A member's address is unusable or overridden, or, while no leader is known, differs from the configured one. */
-        ADDRESS
+        ADDRESS,
+        /** Sessions have nearly used up their shared limit on results, which library level 3 would reclaim. */
+        SESSIONS_FULL
     }
 
     /**

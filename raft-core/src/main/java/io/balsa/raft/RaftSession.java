@@ -28,6 +28,10 @@ import java.util.function.Supplier;
  * {@link #keepAlive} counts as use. A cluster holds at most 4096 sessions and evicts the least recently used. Requests
  * then fail with {@link SessionExpiredException}.
  *
+ * <p><b>Limits.</b> All sessions together keep at most 65,536 unacknowledged results. From library level 3, the least
+ * recently used sessions then lose theirs and stay open: retrying such a command fails with
+ * {@link SequenceReusedException} and an unknown outcome. Below that level, new commands are refused instead.
+ *
  * <p><b>Cancellation.</b> A request whose future is cancelled or times out is not retried, unless an earlier attempt
  * may have been applied. The session then keeps asking for the outcome, which {@link #resolve} returns while it is
  * pending.

@@ -22,6 +22,11 @@ record KeptResult(long index, long term, long fingerprint, boolean dropped, byte
         return (long) command.remaining() << Integer.SIZE | crc.getValue();
     }
 
+    /** The same without the result's bytes. */
+    KeptResult drop() {
+        return new KeptResult(index, term, fingerprint, true, new byte[0]);
+    }
+
     /** What a repetition of the command is answered. */
     SessionAnswer answer() {
         return dropped

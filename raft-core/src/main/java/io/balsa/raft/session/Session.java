@@ -101,6 +101,23 @@ final class Session {
         keptBytes -= kept.removeUpTo(upTo);
     }
 
+    /** Forgets all results. No command up to the highest of their numbers can run afterwards, so none runs twice. */
+    void forgetResults() {
+        acknowledge(kept.get(kept.size() - 1).getKey());
+    }
+
+    /** Drops the bytes of all results, and remembers that their commands were applied. */
+    void dropResults() {
+        unshare();
+        for (int position = 0; position < kept.size(); position++) {
+            Map.Entry<Long, KeptResult> entry = kept.get(position);
+            if (entry.getValue().result().length > 0) {
+                kept.put(entry.getKey(), entry.getValue().drop());
+            }
+        }
+        keptBytes = 0;
+    }
+
     /** What came out of the command with this number, unless it was not applied or was acknowledged. */
     @Nullable
     KeptResult kept(long sequence) {

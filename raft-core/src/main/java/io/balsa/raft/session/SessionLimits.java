@@ -7,9 +7,11 @@ package io.balsa.raft.session;
  * @param maxSessions how many sessions there are; one more takes the place of the least recently used
  * @param maxUnacknowledged how far a client's numbers may run ahead of what it has acknowledged; beyond, its commands are
  *     refused
- * @param maxUnacknowledgedInAll how many results all sessions together may keep; beyond, commands are refused
+ * @param maxUnacknowledgedInAll how many results all sessions together may keep; beyond, commands are refused,
+ *     unless the table {@linkplain SessionScope#reclaimsResults reclaims results}
  * @param maxResultBytes how many bytes of results a session keeps; of a result beyond only that there was one
- * @param maxResultBytesInAll how many bytes of results all sessions together keep; likewise
+ * @param maxResultBytesInAll how many bytes of results all sessions together keep; likewise, unless the table
+ *     reclaims results
  */
 public record SessionLimits(
         int maxSessions,

@@ -5,8 +5,8 @@ public enum SessionRefusal {
     /** There is no such session: it has expired, gave way to another, was closed, or never was. */
     SESSION_EXPIRED(1),
     /**
-     * The client has acknowledged this number already, so what became of it is forgotten, and whatever comes under it now
-     * comes too late.
+     * The client has acknowledged this number, or the table has reclaimed the session's results up to it. Its outcome is
+     * forgotten, and no command runs under it any more.
      */
     ALREADY_ACKNOWLEDGED(2),
     /** Another command was applied under this number: two clients use one session, or one forgot where it was. */

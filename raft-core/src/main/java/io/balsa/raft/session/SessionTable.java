@@ -6,12 +6,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The sessions of all clients, a part of the replicated state (section 6.3): "a session tracks the latest serial number
@@ -22,6 +26,9 @@ import java.util.TreeSet;
  * was restored from a snapshot answer the same. So time is counted in entries: a session expires when it was not named in
  * more than {@code expiryEntries} of them. That is looked at when an entry of a session is applied, before anything else,
  * and costs O(log n), amortised: a session that was used meanwhile is looked at again only at its new deadline.
+ *
+ * <p>A client that dies never acknowledges its results. From library level 3, a command that finds a shared limit reached
+ * therefore takes the space of the least recently used sessions. Those sessions stay open (ADR 80).
  *
  * <p>For one thread. What is {@linkplain #capture captured} is for any.
  */
@@ -49,12 +56,12 @@ public final class SessionTable {
         }
     }
 
-    private final SessionLimits limits;
+    private SessionLimits limits;
     private final NavigableMap<Long, Session> sessions = new TreeMap<>();
     // An entry uses one session at most, so no two compare as equal.
     private final NavigableSet<Session> byLastUse = new TreeSet<>(Comparator.comparingLong(Session::lastUsed));
     private final NavigableSet<Look> looks = new TreeSet<>(); // one for each session
-    private final List<Long> removed = new ArrayList<>(); // saved sessions that have ended since
+    private final Set<Long> removed = new LinkedHashSet<>(); // saved sessions that have ended or lost results since
     private long savedIndex; // the last use that was saved; stays 0 without a durable state machine
     private int keptCount;
     private long keptBytes;
@@ -89,6 +96,16 @@ public final class SessionTable {
         return table;
     }
 
+    /** Replaces the limits of a table that was just read. The simulator uses small ones, to reach them quickly. */
+    public void limitTo(SessionLimits smaller) {
+        limits = smaller;
+    }
+
+    /** Applies an entry by the {@linkplain SessionScope#BASELINE baseline's} rules. */
+    public SessionAnswer apply(long index, long term, ByteBuffer payload, Execution execution) {
+        return apply(SessionScope.BASELINE, index, term, payload, execution);
+    }
+
     /**
      * Applies the entry of kind SESSION at {@code index}.
      *
@@ -100,7 +117,7 @@ public final class SessionTable {
      * @return what the entry's proposer is answered
      * @throws IllegalStateException if the payload cannot be decoded: other nodes may understand it, so it must not be skipped
      */
-    public SessionAnswer apply(long index, long term, ByteBuffer payload, Execution execution) {
+    public SessionAnswer apply(SessionScope scope, long index, long term, ByteBuffer payload, Execution execution) {
         if (!byLastUse.isEmpty() && index <= lastUse()) {
             throw new IllegalArgumentException("entry " + index + " is applied after entry " + lastUse());
         }
@@ -115,17 +132,19 @@ public final class SessionTable {
                     e);
         }
         expire(index);
-        return request.dispatch(new Application(index, term, execution));
+        return request.dispatch(new Application(scope, index, term, execution));
     }
 
     /** What an entry does to the table, by kind. */
     private final class Application implements SessionRequest.Handler<SessionAnswer> {
 
+        private final SessionScope scope;
         private final long index;
         private final long term;
         private final Execution execution;
 
-        Application(long index, long term, Execution execution) {
+        Application(SessionScope scope, long index, long term, Execution execution) {
+            this.scope = scope;
             this.index = index;
             this.term = term;
             this.execution = execution;
@@ -178,8 +197,7 @@ public final class SessionTable {
             if (sequence <= session.acknowledgedUpTo()) {
                 return refused(SessionRefusal.ALREADY_ACKNOWLEDGED);
             }
-            if (sequence - session.acknowledgedUpTo() > limits.maxUnacknowledged()
-                    || keptCount >= limits.maxUnacknowledgedInAll()) {
+            if (sequence - session.acknowledgedUpTo() > limits.maxUnacknowledged() || !makeSpaceForResult(session)) {
                 return refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED);
             }
             byte[] result = execution.execute(request.command());
@@ -195,16 +213,51 @@ public final class SessionTable {
                 session.use(index);
                 byLastUse.add(session);
             }
-            keptCount -= session.keptCount();
-            keptBytes -= session.keptBytes();
+            uncount(session);
             session.acknowledge(acknowledgedUpTo);
-            keptCount += session.keptCount();
-            keptBytes += session.keptBytes();
+            count(session);
+        }
+
+        /** Returns whether the shared limit allows one more result. */
+        private boolean makeSpaceForResult(Session requester) {
+            while (keptCount >= limits.maxUnacknowledgedInAll()) {
+                if (!reclaim(requester, other -> other.keptCount() > 0, Session::forgetResults)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /** Returns whether the shared limit allows that many more bytes. */
+        private boolean makeSpaceForBytes(Session requester, int bytes) {
+            while (keptBytes + bytes > limits.maxResultBytesInAll()) {
+                if (!reclaim(requester, other -> other.keptBytes() > 0, Session::dropResults)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /** Shrinks the least recently used other session that holds space. Returns whether there was one. */
+        private boolean reclaim(Session requester, Predicate<Session> holdsSpace, Consumer<Session> shrink) {
+            if (!scope.reclaimsResults()) {
+                return false;
+            }
+            for (Session idle : byLastUse.headSet(requester)) {
+                if (holdsSpace.test(idle)) {
+                    markRemoved(idle); // the journal's changes cannot express this, so it gets the whole session again
+                    uncount(idle);
+                    shrink.accept(idle);
+                    count(idle);
+                    return true;
+                }
+            }
+            return false;
         }
 
         private void keep(Session session, long sequence, long fingerprint, byte[] result) {
             boolean dropped = session.keptBytes() + result.length > limits.maxResultBytes()
-                    || keptBytes + result.length > limits.maxResultBytesInAll();
+                    || !makeSpaceForBytes(session, result.length);
             KeptResult kept = new KeptResult(index, term, fingerprint, dropped, dropped ? new byte[0] : result);
             session.keep(sequence, kept);
             keptCount++;
@@ -230,8 +283,7 @@ public final class SessionTable {
         sessions.put(session.id(), session);
         byLastUse.add(session);
         lookAt(session);
-        keptCount += session.keptCount();
-        keptBytes += session.keptBytes();
+        count(session);
     }
 
     private void lookAt(Session session) {
@@ -240,12 +292,25 @@ public final class SessionTable {
     }
 
     private void remove(Session session) {
-        if (session.id() <= savedIndex) {
-            removed.add(session.id());
-        }
+        markRemoved(session);
         sessions.remove(session.id());
         byLastUse.remove(session);
         looks.remove(new Look(session.nextLook(), session.id()));
+        uncount(session);
+    }
+
+    private void markRemoved(Session session) {
+        if (session.id() <= savedIndex) {
+            removed.add(session.id());
+        }
+    }
+
+    private void count(Session session) {
+        keptCount += session.keptCount();
+        keptBytes += session.keptBytes();
+    }
+
+    private void uncount(Session session) {
         keptCount -= session.keptCount();
         keptBytes -= session.keptBytes();
     }
@@ -277,16 +342,22 @@ public final class SessionTable {
 
     /**
      * Writes the changes and marks them as saved: the number of ended sessions (u32), their ids (u64 each), then a
-     * {@link SessionSection} of the used sessions with only their new results.
+     * {@link SessionSection} of the used sessions with only their new results. A session whose results were reclaimed is
+     * written as ended, and then in full.
      */
     public void writeChanges(DataOutput out) throws IOException {
         out.writeInt(removed.size());
+        List<Session> used = new ArrayList<>();
         for (long id : removed) {
             out.writeLong(id);
+            Session reclaimed = sessions.get(id);
+            if (reclaimed != null) {
+                used.add(reclaimed.takeChanges(0));
+            }
         }
-        List<Session> used = new ArrayList<>();
         byLastUse.descendingSet().stream()
                 .takeWhile(session -> session.lastUsed() > savedIndex)
+                .filter(session -> !removed.contains(session.id()))
                 .forEach(session -> used.add(session.takeChanges(savedIndex)));
         used.sort(Comparator.comparingLong(Session::id));
         new SessionSection(used).writeTo(out);
@@ -337,6 +408,11 @@ public final class SessionTable {
     /** How many results are kept, those that were dropped included. */
     public int keptCount() {
         return keptCount;
+    }
+
+    /** Whether the shared limit on results has less space left than one session may use. */
+    public boolean isNearlyFull() {
+        return keptCount > limits.maxUnacknowledgedInAll() - limits.maxUnacknowledged();
     }
 
     /** Bytes of the results that are kept. */

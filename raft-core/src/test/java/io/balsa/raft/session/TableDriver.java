@@ -12,6 +12,7 @@ final class TableDriver {
 
     final SessionTable table;
     final List<String> ran = new ArrayList<>();
+    SessionScope scope = SessionScope.BASELINE;
     long index;
 
     TableDriver(SessionTable table) {
@@ -44,7 +45,7 @@ final class TableDriver {
     }
 
     SessionAnswer applyBytes(byte[] payload) {
-        return table.apply(++index, TERM, ByteBuffer.wrap(payload).asReadOnlyBuffer(), this::execute);
+        return table.apply(scope, ++index, TERM, ByteBuffer.wrap(payload).asReadOnlyBuffer(), this::execute);
     }
 
     /** The result of a command is its number among those that were run, and itself. */

@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.util.List;
@@ -41,17 +42,31 @@ public record NodeParts(
      * @param addressOverrides addresses that this node uses instead of those in the membership
      * @param validators in addition to a state machine that is one
      * @param rebuildState whether to discard the state machine's stored data at startup
+     * @param sessionLimits equal on all members; only simulations and tests change them
      */
     public record Options(
             boolean counts,
             Map<NodeId, String> addressOverrides,
             List<CommandValidator> validators,
-            boolean rebuildState) {
+            boolean rebuildState,
+            SessionLimits sessionLimits) {
 
         public static final Options DEFAULT = new Options(true, Map.of(), List.of(), false);
 
+        public Options(
+                boolean counts,
+                Map<NodeId, String> addressOverrides,
+                List<CommandValidator> validators,
+                boolean rebuildState) {
+            this(counts, addressOverrides, validators, rebuildState, SessionLimits.STANDARD);
+        }
+
         public Options withRebuildState() {
-            return new Options(counts, addressOverrides, validators, true);
+            return new Options(counts, addressOverrides, validators, true, sessionLimits);
+        }
+
+        public Options withSessionLimits(SessionLimits limits) {
+            return new Options(counts, addressOverrides, validators, rebuildState, limits);
         }
     }
 

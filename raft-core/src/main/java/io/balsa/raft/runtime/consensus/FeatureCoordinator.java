@@ -9,6 +9,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
@@ -50,11 +51,18 @@ public final class FeatureCoordinator {
     private static final class StatusRequest extends Request<FeatureStatus> {}
 
     private static final class Activation extends Request<Levels> {
-        private final Levels levels;
+        private Levels levels;
         private volatile long appendedInTerm; // 0 until then
 
         Activation(Levels levels) {
             this.levels = levels;
+        }
+
+        /** Applications name the library level that they were written for, which a new cluster passes by itself. */
+        void keepLibraryLevelOf(Levels active) {
+            if (levels.library() >= GroupState.STRICT_LEVEL && levels.library() < active.library()) {
+                levels = new Levels(active.library(), levels.application());
+            }
         }
     }
 
@@ -67,6 +75,7 @@ public final class FeatureCoordinator {
     private final long timeoutNanos;
     private final BlockingQueue<Request<?>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
     private @Nullable LevelSurvey automatic;
+    private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
     private long nextAutomaticNanos;
     private long lastNonce;
     private volatile boolean hasWork;
@@ -182,6 +191,7 @@ public final class FeatureCoordinator {
 
     private Optional<Proposal> advance(Activation request, LevelSurvey survey) {
         GroupState current = log.committed();
+        request.keepLibraryLevelOf(current.levels());
         boolean leads = core.role() == RaftRole.LEADER;
         if (request.appendedInTerm != 0) {
             if (!leads || core.currentTerm() != request.appendedInTerm) {
@@ -233,10 +243,13 @@ public final class FeatureCoordinator {
         return Optional.of(new StateEntry(log.committed().confirm(), request.future));
     }
 
-    /** Only a cluster that was bootstrapped with a history id upgrades itself: others must remain able to roll back. */
+    /** Raises a new cluster to the highest library level that all its members support. */
     private Optional<Proposal> pollAutomatic(long nowNanos) {
         GroupState current = log.committed();
-        boolean due = !current.confirmed() || (current.history().exists() && !current.isStrict());
+        if (core.role() == RaftRole.LEADER && log.isBootstrapping() && core.termAt(1) == core.currentTerm()) {
+            bootstrapTerm = core.currentTerm();
+        }
+        boolean due = !current.confirmed() || isNewCluster(current);
         if (!due || core.role() != RaftRole.LEADER || !isSettled() || nowNanos - nextAutomaticNanos < 0) {
             automatic = null;
             return Optional.empty();
@@ -247,10 +260,27 @@ public final class FeatureCoordinator {
         LevelSurvey survey = automatic == null || automatic.isExpired() ? newSurvey() : automatic;
         automatic = survey;
         survey.poll(nowNanos);
-        Levels levels = new Levels(GroupState.STRICT_LEVEL, current.levels().application());
-        return survey.isComplete() && survey.status(current).blockers(levels).isEmpty()
+        if (!survey.isComplete()) {
+            return Optional.empty();
+        }
+        bootstrapTerm = 0;
+        FeatureStatus status = survey.status(current);
+        int library = status.supported().values().stream()
+                .mapToInt(SupportedLevels::maxLibrary)
+                .min()
+                .orElse(1);
+        Levels levels = new Levels(library, current.levels().application());
+        return library > current.levels().library() && status.blockers(levels).isEmpty()
                 ? Optional.of(new StateEntry(survey.activation(current, levels), new CompletableFuture<>()))
                 : Optional.empty();
+    }
+
+    /**
+     * Other clusters must remain able to roll back. One that has a history id at the baseline is new. One that starts at level 2, for
+     * the sake of its application level, looks like an older release's cluster to every leader but the first.
+     */
+    private boolean isNewCluster(GroupState current) {
+        return current.history().exists() && (!current.isStrict() || bootstrapTerm == core.currentTerm());
     }
 
     /** The core did not append the entry from {@link #poll}, for instance because the disk is full. */

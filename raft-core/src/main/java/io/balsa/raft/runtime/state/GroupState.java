@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -36,14 +37,16 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
 
     /**
      * The payload of this node's no-ops while nothing is committed; it takes effect only at index 1. Releases without feature
-     * levels ignore it, so it starts above the baseline only if no initial member can run such a release.
+     * levels ignore it, so it starts above the baseline only if no initial member can run such a release. Only a sole member
+     * knows that all members support its highest level.
      */
     public static byte[] bootstrapPayload(StoredState stored, SupportedLevels supported) {
         if (supported.maxLibrary() < STRICT_LEVEL) {
             return new byte[0];
         }
-        boolean strict = stored.founding().members().size() == 1 || supported.minApplication() > 1;
-        Levels levels = new Levels(strict ? STRICT_LEVEL : 1, supported.minApplication());
+        int common = supported.minApplication() > 1 ? STRICT_LEVEL : 1;
+        int library = stored.founding().members().size() == 1 ? supported.maxLibrary() : common;
+        Levels levels = new Levels(library, supported.minApplication());
         History history = new History(stored.identity().storeId() | 1, false, List.of());
         return new GroupState(levels, history, true, Collections.emptySortedMap()).encode();
     }
@@ -58,6 +61,10 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
 
     public boolean isStrict() {
         return levels.library() >= STRICT_LEVEL;
+    }
+
+    SessionScope sessionScope() {
+        return new SessionScope(levels.library());
     }
 
     public GroupState confirm() {

@@ -4,10 +4,14 @@ import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.Levels;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.session.SessionSection;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.EntryKind;
@@ -36,9 +40,11 @@ public final class ReplicatedState implements SnapshotContent.Library {
     private final StateMachine stateMachine;
     private final ResultHashes hashes;
     private final SupportedLevels supported;
-    private SessionTable sessions = new SessionTable();
+    private final SessionLimits sessionLimits;
+    private SessionTable sessions;
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
+    private volatile boolean sessionsFull;
     private volatile Optional<ApplyFailedException> failure = Optional.empty();
 
     /** The library's sections of a snapshot, decoded. */
@@ -49,6 +55,13 @@ public final class ReplicatedState implements SnapshotContent.Library {
     }
 
     public ReplicatedState(StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported) {
+        this(stateMachine, hashes, supported, SessionLimits.STANDARD);
+    }
+
+    public ReplicatedState(
+            StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported, SessionLimits sessionLimits) {
+        this.sessionLimits = sessionLimits;
+        sessions = new SessionTable(sessionLimits);
         this.supported = supported;
         this.stateMachine = stateMachine;
         this.hashes = hashes;
@@ -88,6 +101,7 @@ public final class ReplicatedState implements SnapshotContent.Library {
         }
         int from = group.levels().application();
         group = next;
+        checkSessions();
         if (next.levels().application() != from) {
             try {
                 stateMachine.levelChanged(from, next.levels().application());
@@ -107,9 +121,34 @@ public final class ReplicatedState implements SnapshotContent.Library {
         if (run.kind() == EntryKind.COMMAND) {
             return apply(new Command(run, index));
         }
-        return sessions.apply(
-                        index, run.term(), run.payload(index), bytes -> apply(new Command(index, run.term(), bytes)))
-                .encode();
+        SessionAnswer answer = sessions.apply(
+                group.sessionScope(),
+                index,
+                run.term(),
+                run.payload(index),
+                bytes -> apply(new Command(index, run.term(), bytes)));
+        checkSessions();
+        return answer.encode();
+    }
+
+    private void checkSessions() {
+        boolean full = sessions.isNearlyFull() && !group.sessionScope().reclaimsResults();
+        if (full != sessionsFull) {
+            sessionsFull = full;
+        }
+    }
+
+    /** What an operator must know about this state. Called by any thread. */
+    public List<RaftHealth.Problem> problems() {
+        if (!sessionsFull) {
+            return List.of();
+        }
+        return List.of(new RaftHealth.Problem(
+                RaftHealth.Kind.SESSIONS_FULL,
+                "sessions have nearly used up their shared limit of " + sessionLimits.maxUnacknowledgedInAll()
+                        + " unacknowledged results, beyond which all their commands are refused. Killed clients never"
+                        + " release theirs. Upgrade all members and activate library level " + SessionScope.LEVEL
+                        + " ('features activate'), which reclaims them"));
     }
 
     private byte[] apply(Command command) {
@@ -202,6 +241,12 @@ public final class ReplicatedState implements SnapshotContent.Library {
         lastTerm = saved.last().term();
         hashes.resume(
                 saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
+        onSessionsLoaded();
+    }
+
+    private void onSessionsLoaded() {
+        sessions.limitTo(sessionLimits);
+        checkSessions();
     }
 
     @Override
@@ -236,6 +281,7 @@ public final class ReplicatedState implements SnapshotContent.Library {
         sessions = parsed.sessions;
         group = parsed.group;
         lastTerm = last.term();
+        onSessionsLoaded();
     }
 
     public static Sections parse(List<SnapshotContent.Section> sections) throws IOException {

@@ -169,6 +169,8 @@ final class GroupSession {
         }
         if (!call.mayBeApplied && (unusable || isOverload(failure))) {
             retryLater(call, () -> waiting.addFirst(call), () -> call.fail(failure));
+        } else if (failure instanceof SequenceReusedException) {
+            call.fail(new OutcomeUnknownException("the command may have been applied: the group forgot its outcome"));
         } else {
             call.fail(failure);
         }

@@ -5,7 +5,9 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.divergence.RollingHash;
 import io.balsa.raft.runtime.RunningNode;
 import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -38,6 +40,11 @@ public final class FullReplay {
         hashed = config.divergenceInterval() > 0;
     }
 
+    /** The cluster runs with these limits instead of the standard ones. Call it before the first entry. */
+    public void limitSessions(SessionLimits limits) {
+        table.limitTo(limits);
+    }
+
     /** Some server has applied this entry, of any kind. Only the first report of an index counts. */
     public void onApplied(EntryRun run, long index, byte[] result) {
         if (index != states.size() + 1L) {
@@ -47,7 +54,8 @@ public final class FullReplay {
         if (index == 1 || (ofSession && SessionRequest.isOfTheFuture(run.payload(index)))) {
             group = run.payload(index); // the first no-op and activations carry the whole group state
         } else if (ofSession) {
-            table.apply(index, run.term(), run.payload(index), command -> {
+            SessionScope scope = new SessionScope(GroupStates.libraryLevel(group));
+            table.apply(scope, index, run.term(), run.payload(index), command -> {
                 lastCommand = index;
                 return ((SessionAnswer.Executed) SessionAnswer.decode(result)).result();
             });

@@ -12,6 +12,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -242,6 +243,7 @@ public final class SafetyOracle {
         view.go(ready);
         view.snapshots.install(ready, stillLeads);
         append(view, ready, stillLeads);
+        ready.entries().forEach(sessions::onAppended);
         view.claims.onReady(ready, view.log);
         view.acknowledged.onReady(ready);
         adopt(view);
@@ -386,6 +388,11 @@ public final class SafetyOracle {
         }
     }
 
+    /** The cluster runs with these limits instead of the standard ones. Call it before the first entry. */
+    public void limitSessions(SessionLimits limits) {
+        sessions.limitTo(limits);
+    }
+
     /** A command, or an entry of a session, was applied. Entries that have no result are skipped. */
     public void onApplied(NodeId id, EntryRun run, long index, byte[] result) {
         ServerView view = living(id, "applies something");
@@ -405,6 +412,7 @@ public final class SafetyOracle {
             String broken = run.kind() == EntryKind.SESSION ? "R4" : "S5";
             throw new Violation(broken, id + " returns a result at " + index + " that differs from another server's");
         }
+        sessions.onFirstEntryCommitted(canon.termAt(1));
         sessions.onApplied(run, index, result);
     }
 

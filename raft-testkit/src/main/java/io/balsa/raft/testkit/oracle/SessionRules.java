@@ -1,31 +1,51 @@
 package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What entries of sessions must come to (section 6.3), by a table that is kept in the plainest way: it forgets nothing but
- * sessions that are over. Every entry is looked at once, when the first server applies it; the others must answer the same.
- * The limits of a real table are far beyond what a simulated cluster holds.
+ * A model of the session table (section 6.3) that shares no code with it, and recounts its limits at every entry. Each entry is checked
+ * once, when the first server applies it; the others must return the same result.
  */
 final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
-    /** A command that was run. */
+    private static final int RECLAIMING_LEVEL = 3;
+
+    /** A command that was run, and its result unless that was dropped. */
     @SuppressWarnings("ArrayRecordComponent") // nobody compares these records
-    private record Run(ByteBuffer command, long index, long term, byte[] result) {}
+    private record Run(ByteBuffer command, long index, long term, byte @Nullable [] result) {
+        int bytes() {
+            return result == null ? 0 : result.length;
+        }
+
+        Run withoutBytes() {
+            return bytes() == 0 ? this : new Run(command, index, term, null);
+        }
+
+        SessionAnswer repetition() {
+            return result == null
+                    ? new SessionAnswer.ResultDropped(index, term)
+                    : new SessionAnswer.Executed(index, term, true, result);
+        }
+    }
 
     /** A session that was opened. */
     private static final class Open {
         private final long expiryEntries;
-        private final Map<Long, Run> runs = new HashMap<>(); // looked up only
+        private final NavigableMap<Long, Run> runs = new TreeMap<>();
         private long lastUsed;
         private long acknowledgedUpTo;
 
@@ -33,19 +53,53 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
             this.expiryEntries = expiryEntries;
             lastUsed = index;
         }
+
+        void forgetUpTo(long sequence) {
+            acknowledgedUpTo = Math.max(acknowledgedUpTo, sequence);
+            runs.headMap(acknowledgedUpTo, true).clear();
+        }
+
+        long bytes() {
+            return runs.values().stream().mapToLong(Run::bytes).sum();
+        }
     }
 
-    private final Map<Long, Open> sessions = new HashMap<>(); // by id; looked up only
+    private final Map<Long, Open> sessions = new LinkedHashMap<>(); // by id, the least recently used first
+    private final Map<Long, Integer> firstLevels = new TreeMap<>(); // by the term of the first entry
+    private SessionLimits limits = SessionLimits.STANDARD;
+    private int level = 1;
     private long index; // of the entry that was looked at last
     private long term;
     private byte[] answered = new byte[0];
 
+    void limitTo(SessionLimits smaller) {
+        limits = smaller;
+    }
+
+    /** Notes the level that a first entry proposes; no-ops are not reported when they are applied. */
+    void onAppended(EntryRun run) {
+        if (run.firstIndex() == 1 && run.kind() == EntryKind.NO_OP) {
+            firstLevels.put(run.term(), GroupStates.libraryLevel(run.payload(1)));
+        }
+    }
+
+    void onFirstEntryCommitted(long firstTerm) {
+        if (index == 0) {
+            level = firstLevels.getOrDefault(firstTerm, 1);
+        }
+    }
+
     /** A server has applied this entry, and answers so. */
     void onApplied(EntryRun run, long at, byte[] answer) {
-        if (run.kind() != EntryKind.SESSION || at <= index || SessionRequest.isOfTheFuture(run.payload(at))) {
+        if (run.kind() != EntryKind.SESSION || at <= index) {
             return;
         }
         index = at;
+        if (SessionRequest.isOfTheFuture(run.payload(at))) {
+            level = GroupStates.libraryLevel(run.payload(at));
+            return;
+        }
+        sessions.values().removeIf(session -> index - session.lastUsed > session.expiryEntries);
         term = run.term();
         answered = answer;
         SessionRequest request = SessionRequest.decode(run.payload(at)); // no node proposes anything else
@@ -60,6 +114,9 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     @Override
     public SessionAnswer onOpen(SessionRequest.Open request) {
+        if (sessions.size() == limits.maxSessions()) {
+            sessions.remove(sessions.keySet().iterator().next());
+        }
         sessions.put(index, new Open(request.expiryEntries(), index));
         return new SessionAnswer.Opened(index);
     }
@@ -90,24 +147,56 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         Run first = session.runs.get(request.sequence());
         if (first != null) {
             return first.command.equals(request.command())
-                    ? new SessionAnswer.Executed(first.index, first.term, true, first.result)
+                    ? first.repetition()
                     : refused(SessionRefusal.SEQUENCE_REUSED);
+        }
+        if (request.sequence() - session.acknowledgedUpTo > limits.maxUnacknowledged() || !admitsResult(session)) {
+            return refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED);
         }
         byte[] result = SessionAnswer.decode(answered) instanceof SessionAnswer.Executed executed
                 ? executed.result() // whether it is right, the state machines know
                 : new byte[0];
-        session.runs.put(request.sequence(), new Run(copy(request.command()), index, term, result));
+        Run run = new Run(copy(request.command()), index, term, result);
+        session.runs.put(request.sequence(), admitsBytes(session, result.length) ? run : run.withoutBytes());
         return new SessionAnswer.Executed(index, term, false, result);
     }
 
-    private @Nullable Open use(long id, long acknowledgedUpTo) {
-        Open session = sessions.get(id);
-        if (session == null || index - session.lastUsed > session.expiryEntries) {
-            sessions.remove(id);
-            return null;
+    private boolean admitsResult(Open requester) {
+        return fits(requester, session -> session.runs.size(), limits.maxUnacknowledgedInAll() - 1, idle -> {
+            if (!idle.runs.isEmpty()) {
+                idle.forgetUpTo(idle.runs.lastKey());
+            }
+        });
+    }
+
+    private boolean admitsBytes(Open requester, int bytes) {
+        return requester.bytes() + bytes <= limits.maxResultBytes()
+                && fits(
+                        requester,
+                        Open::bytes,
+                        limits.maxResultBytesInAll() - bytes,
+                        idle -> idle.runs.replaceAll((sequence, run) -> run.withoutBytes()));
+    }
+
+    /** Whether all sessions together use at most that much. From level 3, the others give theirs up in order of use until they do. */
+    private boolean fits(Open requester, ToLongFunction<Open> use, long most, Consumer<Open> giveUp) {
+        long total = sessions.values().stream().mapToLong(use).sum();
+        for (Open session : sessions.values()) {
+            if (total > most && level >= RECLAIMING_LEVEL && !session.equals(requester)) {
+                total -= use.applyAsLong(session);
+                giveUp.accept(session);
+            }
         }
-        session.lastUsed = index;
-        session.acknowledgedUpTo = Math.max(session.acknowledgedUpTo, acknowledgedUpTo);
+        return total <= most;
+    }
+
+    private @Nullable Open use(long id, long acknowledgedUpTo) {
+        Open session = sessions.remove(id);
+        if (session != null) {
+            sessions.put(id, session);
+            session.lastUsed = index;
+            session.forgetUpTo(acknowledgedUpTo);
+        }
         return session;
     }
 

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class UpgradeScenario {
 
-    private static final Levels TARGET = new Levels(2, 2);
-    private static final SupportedLevels UPGRADED = new SupportedLevels(2, 1, 2);
+    private static final Levels TARGET = new Levels(Levels.LATEST_LIBRARY, 2);
+    private static final SupportedLevels UPGRADED = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2);
     private static final String CHANGE = "level 1 to 2";
 
     private final LifecycleCluster cluster;
@@ -34,7 +34,7 @@ final class UpgradeScenario {
     UpgradeScenario(LifecycleCluster cluster, Draws draws) {
         this.cluster = cluster;
         this.draws = draws;
-        old = draws.nextBoolean() ? SupportedLevels.BASELINE : SupportedLevels.DEFAULT;
+        old = new SupportedLevels(1 + draws.nextInt(Levels.LATEST_LIBRARY), 1, 1);
     }
 
     void run(Coverage coverage) {

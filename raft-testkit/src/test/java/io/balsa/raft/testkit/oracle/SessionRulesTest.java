@@ -4,6 +4,7 @@ import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
@@ -21,6 +22,7 @@ class SessionRulesTest {
     private static final long SESSION = 10;
     private static final long EXPIRY = 20;
     private static final byte[] RESULT = "result".getBytes(UTF_8);
+    private static final SessionRequest OF_ANOTHER = new SessionRequest.Command(13, 1, 0, ByteBuffer.allocate(1));
 
     private final SessionRules rules = new SessionRules();
 
@@ -56,6 +58,47 @@ class SessionRulesTest {
         applies(14, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
         applies(15, new SessionRequest.Close(SESSION), new SessionAnswer.Closed());
         applies(16, command(2, 0, "b"), refused(SessionRefusal.SESSION_EXPIRED));
+    }
+
+    /** Session 10 fills the table, and session 13 is opened. */
+    private void fill() {
+        rules.limitTo(new SessionLimits(5, 2, 2, 100, 100));
+        applies(11, command(1, 0, "a"), executed(11, false));
+        applies(12, command(2, 0, "b"), executed(12, false));
+        applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(13));
+    }
+
+    private void activateLevelThree(long index) {
+        byte[] state = ByteBuffer.allocate(6).put((byte) 2).put((byte) 1).putInt(3).array();
+        rules.onApplied(EntryRun.of(index, TERM, EntryKind.SESSION, List.of(state)), index, new byte[0]);
+    }
+
+    @Test
+    @DisplayName("a command beyond the shared limit that runs below level 3")
+    void reclaimsTooEarly() {
+        fill();
+
+        assertViolates("R4", () -> applies(14, OF_ANOTHER, executed(14, false)));
+    }
+
+    @Test
+    @DisplayName("a command beyond the shared limit that is refused at level 3")
+    void doesNotReclaim() {
+        fill();
+        activateLevelThree(14);
+
+        assertViolates("R4", () -> applies(15, OF_ANOTHER, refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED)));
+    }
+
+    @Test
+    @DisplayName("a command that is run again after its result was reclaimed")
+    void runsAgainAfterReclaiming() {
+        fill();
+        activateLevelThree(14);
+        applies(15, OF_ANOTHER, executed(15, false));
+        applies(16, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
+
+        assertViolates("R4", () -> applies(17, command(2, 0, "b"), executed(17, false)));
     }
 
     @Test

@@ -58,6 +58,46 @@ final class LifecycleScenariosTest {
     }
 
     @Test
+    void aNewClusterReachesTheLatestLibraryLevelWhateverItsApplicationLevel() {
+        bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, 3, 4));
+
+        assertThat(status(1).active()).isEqualTo(new Levels(Levels.LATEST_LIBRARY, 3));
+    }
+
+    @Test
+    void aNewClusterStopsAtTheLevelOfItsOldestMember() {
+        cluster.start(cluster.newStore(1, 1, 2, 3), SupportedLevels.DEFAULT);
+        cluster.start(cluster.newStore(2, 1, 2, 3), SupportedLevels.DEFAULT);
+        cluster.start(cluster.newStore(3, 1, 2, 3), TWO);
+        cluster.write("first", 1, 2, 3);
+        cluster.pass(3 * LifecycleCluster.SECOND);
+
+        assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
+    }
+
+    @Test
+    void aClusterAtLevelTwoStaysThereAfterAnUpgrade() {
+        bootstrap(TWO);
+
+        for (int id = 1; id <= 3; id++) {
+            cluster.start(cluster.get(id).store(), SupportedLevels.DEFAULT);
+            cluster.write("upgraded " + id, 1, 2, 3);
+        }
+        cluster.pass(3 * LifecycleCluster.SECOND);
+
+        assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
+    }
+
+    @Test
+    void anActivationThatNamesLibraryLevelTwoKeepsAHigherOne() {
+        bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2));
+
+        cluster.insist(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
+
+        assertThat(status(1).active()).isEqualTo(new Levels(Levels.LATEST_LIBRARY, 2));
+    }
+
+    @Test
     void aNewClusterStartsAtItsLowestApplicationLevel() {
         bootstrap(new SupportedLevels(2, 3, 4));
 
