@@ -62,7 +62,10 @@ public interface RaftHost extends AutoCloseable {
     /** The ids of the groups stored on this host, including stopped ones. */
     SortedSet<Integer> groups();
 
-    /** Stops a replica if it runs, and opens it again with a new state machine. */
+    /**
+     * Stops a replica if it runs, and opens it again with a new state machine. Like {@link #delete} and {@link #destroy}, it first
+     * waits for the replica's leadership listeners, for at most half of {@link RaftConfig#closeTimeout}.
+     */
     CompletableFuture<RaftNode> restart(int group);
 
     /** Deletes this host's replica and its data, provided that it knows that its removal from the group is committed. */
@@ -110,7 +113,10 @@ public interface RaftHost extends AutoCloseable {
     /** Completes normally after {@link #close}, or exceptionally when a failure stops the host, which must then be closed. */
     CompletableFuture<Void> terminated();
 
-    /** Closes all groups, the transport and the storage: see {@link RaftNode#close}. */
+    /**
+     * Closes all groups, the transport and the storage: see {@link RaftNode#close}. First it waits for the leadership listeners of
+     * all groups, for at most half of {@link RaftConfig#closeTimeout} in total.
+     */
     @Override
     void close();
 
@@ -135,6 +141,7 @@ public interface RaftHost extends AutoCloseable {
 
         private static final int MAX_THREADS = 256;
         private static final int CROWD = 128;
+        private static final int TRANSFERS_PER_PEER = 8;
         private static final int MAX_CLUSTER_LENGTH = NodeIdentity.MAX_CLUSTER_LENGTH
                 - NodeIdentity.groupName("", Integer.MAX_VALUE).length();
 
@@ -219,7 +226,10 @@ public interface RaftHost extends AutoCloseable {
             return this;
         }
 
-        /** How many snapshots are written at once, and how many restored. Default 2, range 1 to 256. */
+        /**
+         * How many snapshots above 16 MiB are written at once, and how many restored. Smaller ones have as many threads of their
+         * own, and up to 32 more while slow state machines occupy those. Default 2, range 1 to 256.
+         */
         public Builder maxSnapshots(int count) {
             maxSnapshots = count;
             return this;
@@ -242,7 +252,13 @@ public interface RaftHost extends AutoCloseable {
                 throw new IllegalArgumentException("a host cannot be built:\n  " + String.join("\n  ", problems));
             }
             HostParts.Limits limits = new HostParts.Limits(
-                    consensusThreads, applyThreads, maxSnapshots, maxElections, CROWD, dedicatedApplyThread);
+                    consensusThreads,
+                    applyThreads,
+                    maxSnapshots,
+                    maxElections,
+                    CROWD,
+                    dedicatedApplyThread,
+                    TRANSFERS_PER_PEER);
             HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(setups));
             return new HostRuntime(
                     new HostParts(cluster, id, storage, transport, config, replicas, deleteData, limits),

@@ -5,8 +5,10 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.request.Waiters;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,7 @@ final class LeadershipNotifier implements Probe {
 
     private final NodeId self;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    private final Waiters<Void> delivered = new Waiters<>();
     private volatile long leadingTerm;
     private volatile long appliedTerm;
     private volatile boolean stopped;
@@ -63,6 +66,20 @@ final class LeadershipNotifier implements Probe {
     void stop() {
         stopped = true;
         subscribers.forEach(Subscriber::schedule);
+    }
+
+    /** Completes once no call is outstanding. Its callbacks run under the notifier's lock. */
+    synchronized CompletableFuture<Void> whenDelivered() {
+        CompletableFuture<Void> future = delivered.add();
+        onCallsEnded();
+        return future;
+    }
+
+    private synchronized void onCallsEnded() {
+        notifyAll();
+        if (!delivered.isEmpty() && subscribers.stream().noneMatch(each -> each.scheduled)) {
+            delivered.takeAll().forEach(future -> future.complete(null));
+        }
     }
 
     /** Waits for outstanding calls, unless the caller is itself a listener. */
@@ -136,7 +153,7 @@ final class LeadershipNotifier implements Probe {
                 if (from == to) {
                     scheduled = false;
                     thread = null;
-                    LeadershipNotifier.this.notifyAll();
+                    onCallsEnded();
                     return null;
                 }
                 thread = Thread.currentThread();
@@ -154,7 +171,7 @@ final class LeadershipNotifier implements Probe {
             synchronized (LeadershipNotifier.this) {
                 removed = true;
                 subscribers.remove(this);
-                LeadershipNotifier.this.notifyAll();
+                onCallsEnded();
             }
             schedule();
         }

@@ -30,6 +30,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -160,7 +161,7 @@ public final class NodeRuntime implements RaftNode {
                 leadership.stop();
                 eventProbe.onStopped();
                 events.started(Optional.of(e));
-                parts.close(node == null || stop(node), e);
+                closeParts(node == null ? List.of() : stop(node), e);
                 events.stopped();
                 terminated.complete(Optional.of(e));
                 throw e;
@@ -211,7 +212,12 @@ public final class NodeRuntime implements RaftNode {
     public void close() {
         // First, so that leader-only work stops before a successor starts its own.
         leadership.stop();
-        leadership.awaitDelivered(halted ? 0 : parts.config().closeTimeout().toNanos() / 2);
+        awaitListeners(parts.config().closeTimeout().toNanos() / 2);
+        closeAfterListeners();
+    }
+
+    /** The rest of {@link #close}, for a host that has waited for the listeners itself. */
+    public void closeAfterListeners() {
         end();
         // Outside the lock, because this runs user callbacks.
         terminated.complete(Optional.ofNullable(failure.get()).map(Failure::cause));
@@ -230,7 +236,7 @@ public final class NodeRuntime implements RaftNode {
             state = State.ENDED;
             if (before != State.ENDED) {
                 eventProbe.onStopped();
-                parts.close(before == State.NEW || node == null || stop(node), null);
+                closeParts(before == State.NEW || node == null ? List.of() : stop(node), null);
             }
             events.stopped();
         }
@@ -253,8 +259,8 @@ public final class NodeRuntime implements RaftNode {
         }
     }
 
-    /** Stops the agents and returns whether the storage is safe to close. */
-    private boolean stop(RunningNode node) {
+    /** Stops the agents and returns those that still use the storage. */
+    private List<AbstractAgent> stop(RunningNode node) {
         RunningNode.Ended ended = node.stopInOrder(parts.config().closeTimeout().toNanos());
         if (!ended.all()) {
             LOG.warn(
@@ -262,9 +268,26 @@ public final class NodeRuntime implements RaftNode {
                     parts.self().value(),
                     parts.cluster(),
                     parts.config().closeTimeout(),
-                    ended.storageIsFree() ? "" : "; its storage stays open, because one of them still uses it");
+                    ended.storageUsers().isEmpty() ? "" : "; its storage stays open until they return");
         }
-        return ended.storageIsFree();
+        return ended.storageUsers();
+    }
+
+    /** If blocked agents still use the storage, the last of them closes it. */
+    private void closeParts(List<AbstractAgent> storageUsers, @Nullable Throwable reason) {
+        parts.close(storageUsers.isEmpty(), reason);
+        if (!storageUsers.isEmpty()) {
+            AbstractAgent.afterAll(storageUsers, this::closeStorageLate);
+        }
+    }
+
+    private void closeStorageLate() {
+        Thread.interrupted(); // left by close; it could abort the storage's final writes
+        try {
+            parts.storage().close();
+        } catch (RuntimeException e) {
+            LOG.warn("node={} could not close {}", parts.self().value(), parts.storage(), e);
+        }
     }
 
     @Override
@@ -273,6 +296,17 @@ public final class NodeRuntime implements RaftNode {
     }
 
     // --- for a multi-group host ---
+
+    /** Reports the loss of any leadership, for good. Completes when the listeners have returned. */
+    public CompletableFuture<Void> stopListeners() {
+        leadership.stop();
+        return leadership.whenDelivered();
+    }
+
+    /** Waits for outstanding calls of the listeners, unless the caller is one of them. */
+    public void awaitListeners(long nanos) {
+        leadership.awaitDelivered(nanos);
+    }
 
     /** Asks the agents to stop, without waiting. The node must still be closed. */
     public void halt(Optional<Throwable> cause) {

@@ -199,7 +199,7 @@ public final class RunningNode implements Transport.Receiver {
                 parts.self(), seams.clock(), config.heartbeatInterval().toNanos(), core);
         leaders = new LeaderWatch(status::read, apply, completer);
         divergence = divergenceWatch(core, sender);
-        watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::usesStorage);
+        watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
         features = new FeatureCoordinator(core, group, gate, peers, apply, completer, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
@@ -552,10 +552,11 @@ public final class RunningNode implements Transport.Receiver {
         agents.awaitStopped(nanos);
     }
 
-    /** A snapshot that is being written is not worth waiting for. */
+    /** A snapshot that is being written or restored is not worth waiting for. */
     private void cancelSnapshots() {
         localSnapshots.stop();
         snapshots.cancel();
+        restorer.cancel();
     }
 
     /** Stops the agents in order, and fails the requests of those that miss the deadline. */
@@ -572,13 +573,12 @@ public final class RunningNode implements Transport.Receiver {
         if (!agentsStarted && late.isEmpty()) {
             database.ifPresent(Database::close);
         }
-        boolean storageIsFree = !late.contains(log)
-                && !late.contains(load)
-                && !late.contains(snapshots)
-                && !(late.contains(apply) && restorer.usesStorage());
-        return new Ended(late.isEmpty(), storageIsFree);
+        List<AbstractAgent> storageUsers = late.stream()
+                .filter(agent -> agent.equals(apply) ? restorer.usesStorage() : !agent.equals(consensus))
+                .toList();
+        return new Ended(late.isEmpty(), storageUsers);
     }
 
-    /** Whether all agents stopped in time, and whether those that use the storage did. */
-    record Ended(boolean all, boolean storageIsFree) {}
+    /** Whether all agents stopped in time, and those that still use the storage. */
+    record Ended(boolean all, List<AbstractAgent> storageUsers) {}
 }

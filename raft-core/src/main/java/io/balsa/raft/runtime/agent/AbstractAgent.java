@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.agent;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Base class of the node's agents: wake-ups, progress tracking and the stop callback. */
@@ -7,6 +9,7 @@ public abstract class AbstractAgent implements Agent {
 
     public final Activity activity = new Activity();
     private final String name;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile AgentScheduler.@Nullable Handle handle;
     private volatile Runnable whenEnded = () -> {};
 
@@ -56,8 +59,19 @@ public abstract class AbstractAgent implements Agent {
         try {
             end();
         } finally {
-            whenEnded.run();
+            try {
+                whenEnded.run();
+            } finally {
+                ended.complete(null);
+            }
         }
+    }
+
+    /** Runs the action once all these agents have stopped: at once, or on the thread of the last one. */
+    public static void afterAll(List<AbstractAgent> agents, Runnable action) {
+        var unused = CompletableFuture.allOf(
+                        agents.stream().map(agent -> agent.ended).toArray(CompletableFuture<?>[]::new))
+                .thenRun(action);
     }
 
     /** Fails pending work. */

@@ -12,9 +12,9 @@ public interface Agent {
     /** Does the part of the next duty cycle that precedes a sync, so that many agents can share one. Calling it is optional. */
     default void prepare() {}
 
-    /** Whether the next duty cycle may take much longer than usual. */
-    default boolean expectsLongCycle() {
-        return false;
+    /** About how large a snapshot the next duty cycle restores or writes; 0 if there is none or its size is unknown. */
+    default long nextSnapshotBytes() {
+        return 0;
     }
 
     /** Runs one duty cycle and returns the amount of work done; 0 if idle. */

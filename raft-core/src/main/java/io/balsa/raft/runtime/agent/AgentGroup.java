@@ -73,8 +73,8 @@ public final class AgentGroup {
         }
 
         @Override
-        public boolean expectsLongCycle() {
-            return agent.expectsLongCycle();
+        public long nextSnapshotBytes() {
+            return agent.nextSnapshotBytes();
         }
 
         @Override

@@ -102,8 +102,11 @@ public interface Hosting {
     /** Queues the replica for a turn, or ends its wait or turn. */
     void wantsElection(boolean wanted);
 
-    /** Whether the limit on concurrent snapshot transfers allows this chunk. */
-    boolean maySend(Load.Piece chunk);
+    /** Runs {@code send} on any thread, once the limit on snapshot transfers allows the chunk. It must not block. */
+    void whenMaySend(Load.Piece chunk, Runnable send);
+
+    /** Frees the slot of the snapshot transfer to this follower, or drops its waiting chunk. */
+    void endTransfer(NodeId follower);
 
     /** Why the host's shared threads cannot serve requests; empty if they can. */
     Optional<String> stall();

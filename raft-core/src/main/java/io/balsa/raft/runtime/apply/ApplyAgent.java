@@ -563,8 +563,8 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     @Override
-    public boolean expectsLongCycle() {
-        return restorer.isPending();
+    public long nextSnapshotBytes() {
+        return restorer.pendingBytes();
     }
 
     private boolean isAwaited() {

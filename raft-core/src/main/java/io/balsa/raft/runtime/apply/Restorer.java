@@ -23,7 +23,10 @@ public final class Restorer {
     private final SnapshotContent.Library library;
     private final SnapshotPublisher publisher;
     private final Inbox<SnapshotInfo> installed = new Inbox<>();
-    private Optional<SnapshotInfo> wanted;
+    private volatile Optional<SnapshotInfo> wanted;
+    private volatile long installedBytes;
+    private volatile boolean cancelled;
+    private boolean aborted; // a read has failed because of the cancellation
     private boolean awaitsNext; // the wanted snapshot was superseded
     private volatile boolean usesStorage;
 
@@ -43,16 +46,27 @@ public final class Restorer {
 
     /** Queues an installed snapshot. Called by the consensus agent before it publishes the commit index. */
     void install(SnapshotInfo snapshot) {
+        installedBytes = snapshot.sizeBytes();
         installed.put(snapshot);
     }
 
-    /** Whether a restore must finish before anything is applied or read. */
+    /** The node is about to stop: no restore begins, and a running one fails at its next read. Called by any thread. */
+    public void cancel() {
+        cancelled = true;
+    }
+
+    /** The size of the pending snapshot, which is never empty; 0 if there is none. */
+    long pendingBytes() {
+        return installed.isEmpty() ? wanted.map(SnapshotInfo::sizeBytes).orElse(0L) : installedBytes;
+    }
+
+    /** Whether a restore must finish before anything is applied or read. Asked by any thread. */
     public boolean isPending() {
         return wanted.isPresent() || !installed.isEmpty();
     }
 
     boolean hasWork(long commitIndex) {
-        return !installed.isEmpty() || (wanted.isPresent() && !mustWait(commitIndex));
+        return !cancelled && (!installed.isEmpty() || (wanted.isPresent() && !mustWait(commitIndex)));
     }
 
     /** Until the next one is there, and is known to be committed, or is installed. */
@@ -72,7 +86,7 @@ public final class Restorer {
             wanted = Optional.of(arrived.get(arrived.size() - 1)); // each is later than the one before
             awaitsNext = false;
         }
-        if (wanted.isEmpty() || mustWait(commitIndex)) {
+        if (wanted.isEmpty() || cancelled || mustWait(commitIndex)) {
             return Optional.empty();
         }
         usesStorage = true;
@@ -82,11 +96,23 @@ public final class Restorer {
                     open(wanted.get(), Math.max(commitIndex, wanted.get().index()));
             awaitsNext = source.isEmpty();
             source.map(SnapshotSource::info).ifPresent(restoring);
-            source.ifPresent(opened -> read(opened, onProgress));
+            source.ifPresent(opened -> read(opened, () -> onRead(onProgress)));
+            if (source.isEmpty() || aborted) {
+                return Optional.empty();
+            }
+            wanted = Optional.empty();
             source.map(SnapshotSource::info).ifPresent(publisher::restored);
             return source.map(SnapshotSource::info);
         } finally {
             usesStorage = false;
+        }
+    }
+
+    private void onRead(Runnable onProgress) {
+        onProgress.run();
+        if (cancelled) {
+            aborted = true;
+            throw new StorageException("the node is being closed");
         }
     }
 
@@ -123,6 +149,9 @@ public final class Restorer {
             library.restore(content.sections(), source.info().last());
             StateSnapshots.restore(stateMachine, content, source);
         } catch (IOException | RuntimeException e) {
+            if (aborted) {
+                return; // not a failure; the restore stays pending, so the partial state is never used
+            }
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
                 if (cause instanceof StorageException damage) { // possibly wrapped several times
                     throw unreadable(source.info(), damage);
@@ -130,7 +159,6 @@ public final class Restorer {
             }
             throw new IllegalStateException("the state machine could not be restored from the " + source.info(), e);
         }
-        wanted = Optional.empty();
     }
 
     /** Only the storage can fall back to an older snapshot, and it does so when opened. */

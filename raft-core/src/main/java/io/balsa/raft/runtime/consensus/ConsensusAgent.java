@@ -242,6 +242,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private void pollHost(long nowNanos) {
         if (quiescence != null && elections != null) {
             elections.poll();
+            dispatcher.releaseSlots(core);
             quiescence.poll(router.isSettled());
             if (core.isQuiescent()) {
                 router.poll(nowNanos); // lets it release memory

@@ -1,7 +1,9 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Load;
+import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.runtime.agent.Hosting;
@@ -9,6 +11,8 @@ import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Fetches the entries and snapshot chunks that a leader needs for its followers, through the load agent. */
@@ -19,6 +23,7 @@ public final class FollowerLoader {
     private final Quarantine quarantine;
     private final Consumer<Input> consensus;
     private final Optional<Hosting> hosting;
+    private final SortedSet<NodeId> transfers = new TreeSet<>(); // the followers for which the host was asked
     private volatile long baseIndex;
 
     public FollowerLoader(
@@ -44,15 +49,11 @@ public final class FollowerLoader {
     }
 
     void load(Load wanted, long term) {
-        if (wanted instanceof Load.Piece chunk
-                && !quarantine.allowsSnapshot(chunk.snapshot().index())) {
-            consensus.accept(new Input.PieceLoaded(chunk, Optional.empty())); // diverged state must not spread
-        } else if (wanted instanceof Load.Piece chunk
-                && hosting.isPresent()
-                && !hosting.get().maySend(chunk)) {
-            consensus.accept(new Input.PieceLoaded(chunk, Optional.empty())); // the core retries later
+        if (wanted instanceof Load.Piece chunk && hosting.isPresent()) {
+            transfers.add(chunk.follower());
+            hosting.get().whenMaySend(chunk, () -> read(chunk));
         } else if (wanted instanceof Load.Piece chunk) {
-            agent.load(chunk, data -> consensus.accept(new Input.PieceLoaded(chunk, data.map(SnapshotBytes::of))));
+            read(chunk);
         } else if (wanted instanceof Load.Entries load) {
             agent.load(
                     load.fromIndex(),
@@ -61,6 +62,26 @@ public final class FollowerLoader {
                     () -> leadership.isOf(term) && load.fromIndex() > baseIndex,
                     runs -> consensus.accept(new Input.Loaded(load.follower(), runs)));
         }
+    }
+
+    /** Called by any thread. */
+    private void read(Load.Piece chunk) {
+        if (quarantine.allowsSnapshot(chunk.snapshot().index())) {
+            agent.load(chunk, data -> consensus.accept(new Input.PieceLoaded(chunk, data.map(SnapshotBytes::of))));
+        } else {
+            consensus.accept(new Input.PieceLoaded(chunk, Optional.empty())); // diverged state must not spread
+        }
+    }
+
+    /** Returns the slots of transfers that have completed, or whose follower or leadership is gone. */
+    void releaseSlots(RaftCore core) {
+        if (transfers.isEmpty()) {
+            return;
+        }
+        SortedSet<NodeId> ended = new TreeSet<>(transfers);
+        core.followers().stream().filter(PeerProgress::receivesSnapshot).forEach(peer -> ended.remove(peer.id()));
+        transfers.removeAll(ended);
+        ended.forEach(hosting.orElseThrow()::endTransfer);
     }
 
     void releaseSnapshots(RaftCore core) {

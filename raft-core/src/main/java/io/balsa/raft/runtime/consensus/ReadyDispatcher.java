@@ -110,6 +110,10 @@ public final class ReadyDispatcher {
         return core.baseIndex() > committed.commitIndex() && core.hasReady();
     }
 
+    void releaseSlots(RaftCore core) {
+        loader.releaseSlots(core);
+    }
+
     void releaseSnapshots(RaftCore core) {
         loader.releaseSnapshots(core);
     }

@@ -44,6 +44,9 @@ public final class Watchdog {
     private final List<Watched> reported;
     private final BooleanSupplier restoring;
     private volatile long cycleDueNanos;
+    private volatile boolean restoreIsSlow;
+    private boolean wasRestoring;
+    private long restoreSeenNanos;
     private long nextTransferNanos;
     private boolean transferTried; // during the current stall
     private int transfers;
@@ -88,7 +91,8 @@ public final class Watchdog {
             watched.sample(nowNanos);
             watched.report(nowNanos);
         }
-        if (!apply.stalled && !load.stalled) {
+        sampleRestore(nowNanos);
+        if (!isApplyStalled() && !load.stalled) {
             transferTried = false;
             return Optional.empty();
         }
@@ -101,6 +105,16 @@ public final class Watchdog {
             return Optional.of(new Input.TransferRequested(OWN_REQUEST, Optional.empty()));
         }
         return successor(core).map(id -> new Input.TransferRequested(OWN_REQUEST, Optional.of(id)));
+    }
+
+    /** A restore that makes progress, or waits for a host's thread, still keeps the node from serving. */
+    private void sampleRestore(long nowNanos) {
+        boolean pending = isRestoring();
+        if (!pending || !wasRestoring) {
+            restoreSeenNanos = nowNanos;
+        }
+        wasRestoring = pending;
+        restoreIsSlow = nowNanos - restoreSeenNanos >= thresholdNanos;
     }
 
     /** On later attempts responsive voters take turns, because the leader cannot see which are stalled too. */
@@ -121,7 +135,7 @@ public final class Watchdog {
 
     /** Reads no clock, so that it can be asked for every proposal. */
     public boolean isApplyStalled() {
-        return apply.stalled;
+        return apply.stalled || restoreIsSlow;
     }
 
     boolean isRestoring() {

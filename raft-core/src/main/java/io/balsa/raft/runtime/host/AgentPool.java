@@ -9,6 +9,7 @@ import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -27,9 +28,10 @@ final class AgentPool {
     /** Distant deadlines are rounded up to this, so that the heartbeats of many groups share a pass and a frame. */
     private static final long TIMER_GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
+    private final String name;
     private final Clock clock;
     private final long originNanos;
-    private final List<Worker> workers = new ArrayList<>();
+    private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private final Queue<PooledAgent> ready = new ConcurrentLinkedQueue<>();
     private final NavigableSet<PooledAgent> timers = new TreeSet<>((one, other) -> one.timerNanos == other.timerNanos
             ? Long.compare(one.number, other.number)
@@ -42,6 +44,8 @@ final class AgentPool {
     private boolean joint;
     private boolean borrows;
     private @Nullable AgentPool longCycles;
+    private long longCycleBytes;
+    private volatile boolean closed;
 
     private static final class Batch {
         private boolean open;
@@ -49,11 +53,12 @@ final class AgentPool {
     }
 
     AgentPool(String name, int size, Clock clock) {
+        this.name = name;
         this.clock = clock;
         originNanos = clock.nanoTime();
         lastSampleNanos = originNanos;
         for (int i = 1; i <= size; i++) {
-            workers.add(new Worker(size == 1 ? name : name + "-" + i));
+            workers.add(new Worker(size == 1 ? name : name + "-" + i, () -> closed = true));
         }
     }
 
@@ -72,13 +77,26 @@ final class AgentPool {
         borrows = true;
     }
 
-    /** Hands cycles that are expected to be long to another pool. */
-    void runLongCyclesOn(AgentPool pool) {
+    /** Hands cycles that restore or write a snapshot of more than this size to another pool. */
+    void runLongCyclesOn(AgentPool pool, long snapshotBytes) {
         longCycles = pool;
+        longCycleBytes = snapshotBytes;
     }
 
     List<AbstractAgent> workers() {
         return List.copyOf(workers);
+    }
+
+    /** Adds a worker, which the caller must start. */
+    AbstractAgent addSpare() {
+        Worker spare = new Worker(name + "-spare", () -> {});
+        workers.add(spare);
+        return spare;
+    }
+
+    /** If this returns true, the caller must stop the worker. */
+    boolean removeIfIdle(AbstractAgent spare) {
+        return !hasQueued() && workers.removeIf(worker -> worker.equals(spare) && !worker.busy);
     }
 
     /** Adds an agent, which first runs when it is woken. */
@@ -88,6 +106,7 @@ final class AgentPool {
 
     void enqueue(PooledAgent agent) {
         agent.queuedNanos = lastSampleNanos;
+        agent.queuedIn = this;
         ready.add(agent);
         Batch batch = batches.get();
         if (batch.open) {
@@ -95,6 +114,23 @@ final class AgentPool {
         } else {
             wakeWorker();
         }
+        if (agent.isStopping()) {
+            agent.expediteStop();
+        }
+    }
+
+    /** Takes an agent out of the queue, unless a worker has taken it. */
+    boolean remove(PooledAgent agent) {
+        return ready.remove(agent);
+    }
+
+    boolean hasQueued() {
+        return !ready.isEmpty();
+    }
+
+    /** Whether a queued agent may never find a worker. */
+    boolean isClosed() {
+        return closed;
     }
 
     /** Runs an action and wakes a worker once for all agents that it queues. If they are few, this thread may run them. */
@@ -197,16 +233,23 @@ final class AgentPool {
         return stuckNanos;
     }
 
+    /** Reports the queued agents to their owners as slow. */
+    void reportQueued() {
+        ready.forEach(agent -> agent.owner.onSlow());
+    }
+
     private final class Worker extends AbstractAgent {
 
+        private final Runnable onEnd;
         private final List<PooledAgent> prepared = new ArrayList<>();
         private volatile boolean busy;
         private volatile @Nullable PooledAgent current;
         private long sampledPosition;
         private long sampledNanos;
 
-        Worker(String name) {
+        Worker(String name, Runnable onEnd) {
             super(name);
+            this.onEnd = onEnd;
         }
 
         @Override
@@ -234,7 +277,7 @@ final class AgentPool {
                 if (workers.size() > 1 && !ready.isEmpty()) {
                     wakeWorker(); // this agent may block
                 }
-                if (longCycles != null && next.agent.expectsLongCycle()) {
+                if (longCycles != null && !next.isStopping() && next.agent.nextSnapshotBytes() > longCycleBytes) {
                     longCycles.enqueue(next);
                 } else {
                     enter(next).prepare();
@@ -287,9 +330,15 @@ final class AgentPool {
             return first == Long.MAX_VALUE ? first : Math.max(0, first - elapsedNanos());
         }
 
-        /** The host has stopped all agents by now, so the queue holds only their last cycles. */
+        /** The second drain covers agents that were queued just before the pool closed. */
         @Override
         protected void end() {
+            drain();
+            onEnd.run();
+            drain();
+        }
+
+        private void drain() {
             while (hasWork()) {
                 doWork();
             }

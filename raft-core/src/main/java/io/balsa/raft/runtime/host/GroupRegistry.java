@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +34,13 @@ final class GroupRegistry extends AbstractAgent {
 
     private record Request(int group, Runnable action, CompletableFuture<?> future) {}
 
-    /** A replica whose agents are ending, and the request that waits for that. */
-    private record Stopping(HostedGroup group, long deadlineNanos, Optional<Request> then) {}
+    /**
+     * A replica that is being stopped, and the request that waits for that.
+     *
+     * @param listeners present while it waits for its leadership listeners; after that, it waits for its agents
+     */
+    private record Stopping(
+            HostedGroup group, Optional<Future<Void>> listeners, long deadlineNanos, Optional<Request> then) {}
 
     private final HostResources host;
     private final HostStorage storage;
@@ -220,15 +226,29 @@ final class GroupRegistry extends AbstractAgent {
         } else if (earlier != null && earlier.then.isPresent()) {
             throw new GroupException(next.group, Reason.BUSY, "is being restarted or deleted");
         } else {
-            stop(require(next.group), Optional.of(next));
+            stopListeners(require(next.group), next);
         }
+    }
+
+    /** Leader-only work stops before a successor is elected, and before its data is reopened or deleted. */
+    private void stopListeners(HostedGroup group, Request next) {
+        CompletableFuture<Void> listeners = group.node.stopListeners();
+        if (listeners.isDone()) {
+            stop(group, Optional.of(next));
+            return;
+        }
+        long deadlineNanos = host.seams().clock().nanoTime()
+                + host.parts().config().closeTimeout().toNanos() / 2;
+        stopping.put(group.id, new Stopping(group, Optional.of(listeners), deadlineNanos, Optional.of(next)));
+        var unused = listeners.thenRun(this::wake);
     }
 
     private void stop(HostedGroup group, Optional<Request> then) {
         RaftConfig config = host.parts().config();
         long patienceNanos = Math.max(
                 config.closeTimeout().toNanos(), config.electionTimeout().toNanos());
-        stopping.put(group.id, new Stopping(group, host.seams().clock().nanoTime() + patienceNanos, then));
+        long deadlineNanos = host.seams().clock().nanoTime() + patienceNanos;
+        stopping.put(group.id, new Stopping(group, Optional.empty(), deadlineNanos, then));
         group.halt(Optional.empty());
     }
 
@@ -255,7 +275,7 @@ final class GroupRegistry extends AbstractAgent {
                 stop(group, Optional.empty());
             }
         }
-        stopping.values().stream().filter(this::isOver).toList().forEach(this::close);
+        stopping.values().stream().filter(this::isOver).toList().forEach(this::advance);
         Request next = requests.poll();
         if (next == null) {
             return 0;
@@ -265,12 +285,22 @@ final class GroupRegistry extends AbstractAgent {
     }
 
     private boolean isOver(Stopping stop) {
-        return stop.group.hasEnded() || host.seams().clock().nanoTime() - stop.deadlineNanos >= 0;
+        return stop.listeners.map(Future::isDone).orElseGet(stop.group::hasEnded)
+                || host.seams().clock().nanoTime() - stop.deadlineNanos >= 0;
+    }
+
+    private void advance(Stopping stop) {
+        if (stop.listeners.isPresent()) {
+            stop.group.node.awaitListeners(0); // warns if the deadline has passed
+            stop(stop.group, stop.then);
+        } else {
+            close(stop);
+        }
     }
 
     private void close(Stopping stop) {
         boolean ended = stop.group.hasEnded();
-        stop.group.node.close();
+        stop.group.node.closeAfterListeners();
         stopping.remove(stop.group.id);
         if (ended) {
             stop.group.closeStorage();

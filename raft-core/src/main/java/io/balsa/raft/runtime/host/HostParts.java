@@ -36,6 +36,7 @@ public record HostParts(
      * Threads and concurrency, as {@code RaftHost.Builder} explains them.
      *
      * @param crowd the host is crowded if more replicas are awake, and overloaded if more wait long for a consensus thread
+     * @param transfersPerPeer how many snapshot chunks may be in flight to one peer
      */
     public record Limits(
             int consensusThreads,
@@ -43,5 +44,6 @@ public record HostParts(
             int snapshots,
             int elections,
             int crowd,
-            IntPredicate dedicatedApplyThread) {}
+            IntPredicate dedicatedApplyThread,
+            int transfersPerPeer) {}
 }

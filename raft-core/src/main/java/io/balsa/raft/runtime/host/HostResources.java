@@ -16,7 +16,7 @@ record HostResources(
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
         Bundler bundler = new Bundler(parts.transport(), parts.config().maxPendingBytes());
-        Workers workers = new Workers(parts, seams.clock(), bundler::flush);
+        Workers workers = new Workers(parts, seams, bundler::flush);
         return new HostResources(
                 parts,
                 seams,
@@ -24,6 +24,6 @@ record HostResources(
                 new Multiplexer(parts, seams, bundler, workers.consensus),
                 Hosting.Budgets.of(parts.config()),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
-                new TransferSlots(timeoutNanos * 3 / 4, seams.clock()));
+                new TransferSlots(parts.limits().transfersPerPeer(), timeoutNanos * 3 / 4, seams.clock()));
     }
 }

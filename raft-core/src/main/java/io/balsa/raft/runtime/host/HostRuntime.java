@@ -123,13 +123,14 @@ public final class HostRuntime implements RaftHost {
         parts.transport().failure().ifPresent(cause -> {
             throw new TransportException("the transport has failed: " + cause);
         });
-        boolean working = shared.workers().sample(shared.seams().clock().nanoTime());
+        boolean working = shared.workers().sample(shared.seams().clock().nanoTime(), this::onFailure);
         shared.network()
                 .beat(new Liveness.Condition(
                         working && failure.get() == null,
                         draining,
                         shared.workers().isOverloaded()));
         shared.elections().tick();
+        shared.transfers().tick();
         return parts.config().electionTimeout().toNanos() / BEATS_PER_TIMEOUT;
     }
 
@@ -158,6 +159,7 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public void close() {
+        stopListeners();
         synchronized (lifecycle) {
             if (!closed) {
                 closed = true;
@@ -166,6 +168,17 @@ public final class HostRuntime implements RaftHost {
             }
         }
         terminated.complete(Optional.ofNullable(failure.get()));
+    }
+
+    /** Leader-only work stops before a successor starts its own. All groups share half of the close timeout. */
+    private void stopListeners() {
+        Clock clock = shared.seams().clock();
+        long deadline = clock.nanoTime() + parts.config().closeTimeout().toNanos() / 2;
+        List<HostedGroup> all = List.copyOf(groups.opened());
+        for (HostedGroup group : all) {
+            var unused = group.node.stopListeners();
+        }
+        all.forEach(group -> group.node.awaitListeners(deadline - clock.nanoTime()));
     }
 
     private void drainOnClose() {
@@ -195,32 +208,33 @@ public final class HostRuntime implements RaftHost {
         upkeep.stop();
         groups.opened().forEach(group -> group.halt(Optional.empty()));
         late.addAll(workers.stopInOrder(deadline - clock.nanoTime()));
+        late.addAll(shared.workers().stopSpares(deadline));
         shared.network().directory.close();
-        boolean interrupted = Thread.interrupted(); // it could abort the storage's final writes
         closeQuietly(parts.transport());
         for (HostedGroup group : groups.opened()) {
             group.stopOwnThread(deadline - clock.nanoTime());
-            group.node.close();
+            group.node.closeAfterListeners();
         }
-        if (late.stream().allMatch(agent -> agent.name().startsWith("apply"))) {
-            closeQuietly(parts.storage());
-        } else {
+        late.removeIf(agent -> agent.name().startsWith("apply"));
+        if (!late.isEmpty()) {
             LOG.warn(
-                    "node={} cluster={} leaves its storage open, because these threads did not stop: {}",
+                    "node={} cluster={} leaves its storage open until these threads return: {}",
                     parts.self().value(),
                     parts.cluster(),
                     late.stream().map(Agent::name).toList());
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        AbstractAgent.afterAll(late, () -> closeQuietly(parts.storage()));
     }
 
     private void closeQuietly(AutoCloseable part) {
+        boolean interrupted = Thread.interrupted(); // it could abort the storage's final writes
         try {
             part.close();
         } catch (Exception e) {
             LOG.warn("node={} could not close {}", parts.self().value(), part, e);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -97,7 +97,10 @@ final class HostedGroup implements Hosting {
         }
 
         @Override
-        public void onEnded() {
+        public void onEnded(Agent agent) {
+            if (agent.name().equals("consensus")) {
+                leaveConsensus();
+            }
             if (runningAgents.decrementAndGet() == 0) {
                 registry.wake();
             }
@@ -113,6 +116,14 @@ final class HostedGroup implements Hosting {
         public boolean mayWait() {
             return !halted;
         }
+    }
+
+    /** Does not wait until the replica is closed, which a blocked state machine can delay by the close timeout. */
+    private void leaveConsensus() {
+        transport.disconnect();
+        countAwake(false);
+        host.elections().release(this);
+        host.transfers().release(id);
     }
 
     /** Stops the agents without waiting. Closing the node does not wait for them either from now on. */
@@ -142,11 +153,9 @@ final class HostedGroup implements Hosting {
         return !halted && transport.isConnected();
     }
 
-    /** Returns what the replica holds, when it is closed. */
+    /** Returns the replica's memory and thread, when it is closed. */
     void release() {
         budgets.detach();
-        countAwake(false);
-        host.elections().release(this);
         AgentGroup thread = ownThread;
         if (thread != null) {
             host.workers().dedicated.remove(ownPool);
@@ -275,8 +284,13 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
-    public boolean maySend(Load.Piece chunk) {
-        return host.transfers().tryUse(id, chunk);
+    public void whenMaySend(Load.Piece chunk, Runnable send) {
+        host.transfers().request(id, chunk, send);
+    }
+
+    @Override
+    public void endTransfer(NodeId follower) {
+        host.transfers().release(id, follower);
     }
 
     @Override

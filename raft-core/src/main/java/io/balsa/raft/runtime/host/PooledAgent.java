@@ -13,9 +13,9 @@ final class PooledAgent implements AgentScheduler.Handle {
     interface Owner extends AgentScheduler.FailureHandler {
 
         /** An agent has stopped. */
-        default void onEnded() {}
+        default void onEnded(Agent agent) {}
 
-        /** An agent has been in one cycle for a heartbeat interval. Called repeatedly, by another thread. */
+        /** An agent's cycle is slow, or waits behind slow snapshots. Called repeatedly, by another thread. */
         default void onSlow() {}
 
         /** Whether {@link PooledAgent#awaitStopped} may block. */
@@ -34,6 +34,7 @@ final class PooledAgent implements AgentScheduler.Handle {
     final long number;
     volatile long timerNanos = Long.MAX_VALUE; // written under the pool's timer lock
     long queuedNanos; // published by the pool's queue
+    volatile AgentPool queuedIn; // its own pool, or one for long cycles
     private final AgentPool pool;
     private final AtomicInteger state = new AtomicInteger();
     private volatile boolean stopping;
@@ -45,6 +46,7 @@ final class PooledAgent implements AgentScheduler.Handle {
         this.agent = agent;
         this.owner = owner;
         this.pool = pool;
+        this.queuedIn = pool;
         this.number = number;
     }
 
@@ -118,13 +120,31 @@ final class PooledAgent implements AgentScheduler.Handle {
             ended = true;
             notifyAll();
         }
-        owner.onEnded();
+        owner.onEnded(agent);
     }
 
     @Override
     public void stop() {
-        stopping = true;
-        wake();
+        if (!stopping) {
+            stopping = true;
+            wake();
+            expediteStop();
+        }
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /** The last cycle is short, so it must not wait behind long ones, nor for workers that have already stopped. */
+    void expediteStop() {
+        AgentPool queue = queuedIn;
+        if (!queue.equals(pool) && queue.remove(this)) {
+            pool.enqueue(this);
+        } else if (pool.isClosed() && pool.remove(this)) {
+            prepare();
+            run();
+        }
     }
 
     @Override

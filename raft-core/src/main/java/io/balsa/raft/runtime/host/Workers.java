@@ -2,7 +2,9 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.Seams;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,14 +17,20 @@ final class Workers {
     /** A backlog counts for this many samples, three election timeouts, because the peers' replies lag behind it. */
     private static final int OVERLOAD_SAMPLES = 30;
 
+    /** Larger snapshots are written and restored on pools of their own, so that smaller ones never wait for them. */
+    static final long SMALL_SNAPSHOT_BYTES = 16 << 20;
+
     final AtomicInteger awakeReplicas = new AtomicInteger();
     final AgentPool consensus;
     final AgentPool log;
     final AgentPool load;
     final List<AgentPool> dedicated = new CopyOnWriteArrayList<>();
     private final AgentPool snapshot;
+    private final AgentPool largeSnapshot;
     private final AgentPool apply;
     private final AgentPool restore;
+    private final AgentPool largeRestore;
+    private final List<SpareWorkers> spares;
     private final long thresholdNanos;
     private final long maxSyncNanos;
     private final int crowd;
@@ -31,22 +39,31 @@ final class Workers {
     private volatile boolean overloaded;
     private int overloadSamples;
 
-    Workers(HostParts parts, Clock clock, Runnable flush) {
+    Workers(HostParts parts, Seams seams, Runnable flush) {
+        Clock clock = seams.clock();
         HostParts.Limits limits = parts.limits();
         consensus = new AgentPool("consensus", limits.consensusThreads(), clock);
         log = new AgentPool("log", 1, clock);
         load = new AgentPool("load", 2, clock);
         snapshot = new AgentPool("snapshot", limits.snapshots(), clock);
+        largeSnapshot = new AgentPool("snapshot-large", limits.snapshots(), clock);
         apply = new AgentPool("apply", limits.applyThreads(), clock);
         restore = new AgentPool("restore", limits.snapshots(), clock);
+        largeRestore = new AgentPool("restore-large", limits.snapshots(), clock);
+        spares = List.of(new SpareWorkers(snapshot, seams), new SpareWorkers(restore, seams));
         thresholdNanos = Math.max(
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());
         maxSyncNanos = parts.config().maxSyncDelay().toNanos();
-
         crowd = limits.crowd();
+        connectPools(flush);
+    }
+
+    private void connectPools(Runnable flush) {
         consensus.borrowThreads();
-        apply.runLongCyclesOn(restore);
+        apply.runLongCyclesOn(restore, 0);
+        restore.runLongCyclesOn(largeRestore, SMALL_SNAPSHOT_BYTES);
+        snapshot.runLongCyclesOn(largeSnapshot, SMALL_SNAPSHOT_BYTES);
         log.prepareJointly();
         log.aroundPass(pass -> consensus.batch(
                 () -> {
@@ -75,18 +92,28 @@ final class Workers {
 
     /** In stop order. */
     List<AbstractAgent> agents() {
-        return Stream.of(consensus, log, load, snapshot, apply, restore)
+        return Stream.of(consensus, log, load, snapshot, largeSnapshot, apply, restore, largeRestore)
                 .flatMap(pool -> pool.workers().stream())
                 .toList();
     }
 
+    /** Stops the spare threads, and returns those that missed the deadline. Sampling must have ended. */
+    List<AbstractAgent> stopSpares(long deadlineNanos) {
+        return spares.stream()
+                .flatMap(spare -> spare.stop(deadlineNanos).stream())
+                .toList();
+    }
+
     /** Samples the workers, and returns whether the host can take part in consensus. For one thread. */
-    boolean sample(long nowNanos) {
+    boolean sample(long nowNanos, AgentScheduler.FailureHandler onFailure) {
         overloadSamples =
                 consensus.sampleBacklog(nowNanos, crowd) ? OVERLOAD_SAMPLES : Math.max(0, overloadSamples - 1);
         overloaded = overloadSamples > 0;
-        Stream.concat(Stream.of(load, snapshot, restore), dedicated.stream())
-                .forEach(pool -> pool.sampleStall(nowNanos));
+        Stream.concat(Stream.of(load, largeSnapshot), dedicated.stream()).forEach(pool -> pool.sampleStall(nowNanos));
+        spares.forEach(spare -> spare.sample(nowNanos, onFailure));
+        if (largeRestore.sampleStall(nowNanos) > 0) {
+            largeRestore.reportQueued(); // an awake leader can transfer its leadership
+        }
         boolean consensusStalled = consensus.sampleStall(nowNanos) >= thresholdNanos;
         boolean applyStalled = apply.sampleStall(nowNanos) >= thresholdNanos;
         diskStalled = log.sampleStall(nowNanos) >= maxSyncNanos;

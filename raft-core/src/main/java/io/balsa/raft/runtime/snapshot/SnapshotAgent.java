@@ -132,12 +132,13 @@ public final class SnapshotAgent extends AbstractAgent {
 
     private Result write(Capture capture) {
         try {
+            checkCancelled(); // a stopping node does not start the writer
             Label label = capture.label;
             probe.onSnapshotBegun(label.last);
             SnapshotInfo info;
             try (SnapshotSink sink = storage.beginSnapshot(label.last, label.membershipIndex, label.membership)) {
                 if (capture.view instanceof StateSnapshots.FileSet set) {
-                    SnapshotFile.Progress progress = this::onFileProgress;
+                    SnapshotFile.Progress progress = this::checkCancelled;
                     sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
                 } else {
                     write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
@@ -158,7 +159,7 @@ public final class SnapshotAgent extends AbstractAgent {
         }
     }
 
-    private void onFileProgress() throws IOException {
+    private void checkCancelled() throws IOException {
         if (isCancelledAtWrite()) {
             throw new IOException("the node is being closed");
         }
@@ -208,6 +209,12 @@ public final class SnapshotAgent extends AbstractAgent {
     @Override
     public boolean hasWork() {
         return !captures.isEmpty() || !newExports.isEmpty() || export.isPresent() || receiver.hasWork();
+    }
+
+    /** The previous snapshot is the only estimate of the next one's size. */
+    @Override
+    public long nextSnapshotBytes() {
+        return captures.isEmpty() ? 0 : publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L);
     }
 
     @Override

@@ -99,7 +99,7 @@ public final class SnapshotStreams {
             this(source, () -> {});
         }
 
-        /** Calls {@code onRefill} whenever the source has yielded more bytes. */
+        /** Calls {@code onRefill} whenever the source has yielded more bytes. A {@link StorageException} from it fails the read. */
         public Input(SnapshotSource source, Runnable onRefill) {
             this.source = source;
             this.onRefill = onRefill;
@@ -128,13 +128,14 @@ public final class SnapshotStreams {
             if (!buffer.hasRemaining()) {
                 buffer.clear();
                 try {
-                    position += source.read(position, buffer);
+                    int count = source.read(position, buffer);
+                    if (buffer.flip().hasRemaining()) {
+                        onRefill.run();
+                    }
+                    position += count;
                 } catch (StorageException e) {
                     buffer.clear().limit(0);
                     throw new IOException(e.getMessage(), e);
-                }
-                if (buffer.flip().hasRemaining()) {
-                    onRefill.run();
                 }
             }
             return buffer.hasRemaining();

@@ -7,38 +7,90 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class TransferSlotsTest {
 
+    private static final long LARGE = 1 << 30;
+
     private long nowNanos;
-    private final TransferSlots slots = new TransferSlots(100, () -> nowNanos);
+    private final TransferSlots slots = new TransferSlots(8, 100, () -> nowNanos);
+    private final List<Integer> sent = new ArrayList<>();
 
     @Test
-    void aPeerGetsEightLargeSnapshotsAtOnce() {
-        assertThat(IntStream.range(0, 20).filter(group -> slots.tryUse(group, chunk(2, 1 << 20, 0))))
-                .hasSize(8);
-        assertThat(slots.tryUse(19, chunk(3, 1 << 20, 0))).isTrue();
-        assertThat(slots.tryUse(19, chunk(2, 100, 0))).isTrue();
+    void aPeerGetsEightChunksAtOnce() {
+        IntStream.range(0, 20).forEach(group -> request(group, 2, LARGE, 0));
+        request(20, 3, LARGE, 0);
+        request(21, 2, 100, 0);
+
+        assertThat(sent).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 20, 21);
+    }
+
+    @Test
+    void anEndedTransferPassesItsSlotOnAtOnce() {
+        fill(11);
+
+        slots.release(8); // it was still waiting
+        slots.release(0, NodeId.of(2));
+        slots.release(7);
+
+        assertThat(sent).containsExactly(9, 10);
     }
 
     @Test
     void onlyATransferThatAdvancesKeepsItsSlot() {
-        IntStream.range(0, 8).forEach(group -> slots.tryUse(group, chunk(2, 1 << 20, 0)));
+        fill(10);
         nowNanos = 60;
-        IntStream.range(0, 8).forEach(group -> slots.tryUse(group, chunk(2, 1 << 20, group)));
-        nowNanos = 120;
+        IntStream.range(1, 8).forEach(group -> request(group, 2, LARGE, 1));
+        sent.clear();
 
-        assertThat(slots.tryUse(8, chunk(2, 1 << 20, 0))).isTrue();
-        assertThat(slots.tryUse(0, chunk(2, 1 << 20, 0))).isFalse();
+        nowNanos = 120;
+        slots.tick();
+        request(0, 2, LARGE, 0);
+        slots.release(1);
+
+        assertThat(sent).containsExactly(8, 9);
     }
 
-    private static Load.Piece chunk(long peer, long size, long offset) {
-        return new Load.Piece(
-                NodeId.of(peer),
-                new SnapshotInfo(new LogPosition(5, 1), 0, Membership.ofVoters(Hosts.THREE), size, 0),
-                offset,
-                1);
+    @Test
+    void aSmallSnapshotOvertakesLargeOnesBetweenTheirChunks() {
+        fill(20);
+        request(20, 2, 40 << 10, 0);
+
+        request(7, 2, LARGE, 1);
+
+        assertThat(sent).containsExactly(20);
+    }
+
+    @Test
+    void smallSnapshotsDoNotStarveTheOldestLargeOnes() {
+        fill(8);
+        IntStream.range(8, 20).forEach(group -> request(group, 2, 40 << 10, 0));
+
+        request(0, 2, LARGE, 1);
+
+        assertThat(sent).containsExactly(0);
+    }
+
+    @Test
+    void aSnapshotThatNeedsNoSlotFreesItsPredecessors() {
+        fill(9);
+
+        request(0, 2, 100, 0);
+
+        assertThat(sent).containsExactly(8, 0);
+    }
+
+    private void fill(int groups) {
+        IntStream.range(0, groups).forEach(group -> request(group, 2, LARGE, 0));
+        sent.clear();
+    }
+
+    private void request(int group, long peer, long size, long offset) {
+        SnapshotInfo snapshot = new SnapshotInfo(new LogPosition(5, 1), 0, Membership.ofVoters(Hosts.THREE), size, 0);
+        slots.request(group, new Load.Piece(NodeId.of(peer), snapshot, offset, 1), () -> sent.add(group));
     }
 }

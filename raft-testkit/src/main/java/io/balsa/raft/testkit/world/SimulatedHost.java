@@ -75,7 +75,13 @@ final class SimulatedHost implements WorldScheduler.Host {
         int dedicated = draws.nextInt(8);
         int crowd = draws.nextInt(6); // of at most five groups
         limits = new HostParts.Limits(
-                1 + draws.nextInt(2), 2, 1, 1 << draws.nextInt(4), crowd, group -> group == dedicated);
+                1 + draws.nextInt(2),
+                2,
+                1,
+                1 << draws.nextInt(4),
+                crowd,
+                group -> group == dedicated,
+                1 + draws.nextInt(2));
         scrubs = draws.nextBoolean();
         threads = new WorldScheduler(cluster.world, this);
         listeners = new ListenerThreads(this, draws);
