@@ -92,6 +92,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -185,7 +186,8 @@ public final class RunningNode implements Transport.Receiver {
         replicated = new ReplicatedState(
                 parts.stateMachine(),
                 new ResultHashes(config.divergenceInterval(), quarantine, this::onCheckpoint),
-                levels);
+                levels,
+                parts.options().sessionLimits());
         restorer = restorer(state);
         localSnapshots = localSnapshots();
         apply = applyAgent(state);
@@ -483,9 +485,10 @@ public final class RunningNode implements Transport.Receiver {
         return future;
     }
 
-    /** Peers that were recently refused for their history or levels. */
+    /** Peers that were recently refused for their history or levels, and limits that the library level cannot relieve. */
     List<RaftHealth.Problem> peerProblems() {
-        return features.gate().problems();
+        return Stream.concat(features.gate().problems().stream(), replicated.problems().stream())
+                .toList();
     }
 
     void batching(BatchConfig config) {
