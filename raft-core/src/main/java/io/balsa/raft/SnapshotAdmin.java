@@ -26,8 +26,7 @@ public interface SnapshotAdmin {
 
     /**
      * Provides a durable snapshot that includes every entry up to an index. A node waits until it has applied the index and
-     * for any snapshot in progress, then takes a snapshot unless the latest suffices. For a backup that holds every acknowledged
-     * command, pass the result of {@link RaftNode#readIndex} and then {@linkplain #export(Path) export}.
+     * for any snapshot in progress, then takes a snapshot unless the latest suffices. See also {@link #backup}.
      *
      * <p>The default implementation does not wait: it requires that the index is applied.
      *
@@ -74,4 +73,16 @@ public interface SnapshotAdmin {
      * @see #export(OutputStream)
      */
     CompletableFuture<SnapshotInfo> export(Path file);
+
+    /**
+     * Exports a snapshot that includes every entry up to an index, as {@link #covering} and then {@link #export(Path)} do. If a
+     * node cannot store the snapshot, for example because its disk is full, it writes the state straight to the file. The default
+     * implementation does not.
+     *
+     * @param index for a backup that holds every acknowledged command, the result of {@link RaftNode#readIndex}
+     * @return what was written; or a failure of those two methods
+     */
+    default CompletableFuture<SnapshotInfo> backup(long index, Path file) {
+        return covering(index).thenCompose(snapshot -> export(file));
+    }
 }

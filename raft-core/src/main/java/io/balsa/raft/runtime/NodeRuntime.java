@@ -323,9 +323,7 @@ public final class NodeRuntime implements RaftNode {
 
     /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
     public CompletableFuture<SnapshotInfo> compact() {
-        return ask(node -> snapshots()
-                .covering(node.status().appliedIndex())
-                .whenComplete((snapshot, cause) -> node.step(new Input.SpaceNeeded())));
+        return ask(RunningNode::compact);
     }
 
     // --- requests ---

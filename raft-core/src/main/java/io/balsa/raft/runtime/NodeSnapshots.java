@@ -41,6 +41,12 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
     }
 
     @Override
+    public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
+        Objects.requireNonNull(file, "file");
+        return runtime.ask(node -> new Backup(node.snapshots(), file).start(covering(index)));
+    }
+
+    @Override
     public void thresholds(long everyEntries, long everyBytes, long trailingEntries) {
         SnapshotConfig config = SnapshotConfig.builder()
                 .everyEntries(everyEntries)

@@ -60,6 +60,7 @@ import io.balsa.raft.runtime.health.Watchdog;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
 import io.balsa.raft.runtime.request.CommandCheck;
@@ -179,7 +180,7 @@ public final class RunningNode implements Transport.Receiver {
         budgets = seams.hosting().map(Hosting::budgets).orElseGet(() -> Hosting.Budgets.of(config));
         pendingBytes = budgets.pending();
         publisher = new SnapshotPublisher(identity, state.snapshot());
-        log = new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe(), budgets.unsynced());
+        log = logAgent(sender);
         load = loadAgent();
         snapshots = snapshotAgent(group);
         quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
@@ -255,14 +256,31 @@ public final class RunningNode implements Transport.Receiver {
 
     /** A refusal is harmless: the scrubber asks again. */
     private void askForSnapshot() {
-        apply.snapshot(new CompletableFuture<>());
+        apply.snapshot(Optional.empty(), new CompletableFuture<>());
+    }
+
+    /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
+    CompletableFuture<SnapshotInfo> compact() {
+        return snapshotService.coverApplied().whenComplete((snapshot, cause) -> step(new Input.SpaceNeeded()));
+    }
+
+    private LogAgent logAgent(Sender sender) {
+        LogAgent agent =
+                new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe(), budgets.unsynced());
+        if (seams.hosting().isEmpty()) { // a host chooses the groups to compact
+            agent.whileFull(() -> {
+                var unused = compact(); // a failure is logged, and the agent asks again
+            });
+        }
+        return agent;
     }
 
     private LoadAgent loadAgent() {
         Optional<Duration> checks = seams.hosting().isPresent()
                 ? Optional.empty()
                 : Optional.of(parts.config().silenceThreshold());
-        return new LoadAgent(publisher, parts.storage(), seams.clock(), this::askForSnapshot, checks);
+        CorruptEntries corrupt = new CorruptEntries(publisher, () -> apply.appliedIndex(), this::compact);
+        return new LoadAgent(publisher, parts.storage(), seams.clock(), this::askForSnapshot, corrupt, checks);
     }
 
     void resumeScrubbing() {

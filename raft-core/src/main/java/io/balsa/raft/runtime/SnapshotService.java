@@ -16,6 +16,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotExport;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.Storage;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,8 +54,20 @@ final class SnapshotService {
 
     CompletableFuture<SnapshotInfo> take() {
         CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
-        apply.snapshot(future);
+        apply.snapshot(Optional.empty(), future);
         return future;
+    }
+
+    /** Writes the current state to a new file without storing a snapshot. */
+    CompletableFuture<SnapshotInfo> captureTo(Path file) {
+        CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
+        apply.snapshot(Optional.of(file), future);
+        return future;
+    }
+
+    /** Provides a snapshot of everything that is applied now. */
+    CompletableFuture<SnapshotInfo> coverApplied() {
+        return new CoveringSnapshot(this, CompletableFuture::completedFuture, apply.appliedIndex()).start();
     }
 
     CompletableFuture<Void> awaitIdle() {

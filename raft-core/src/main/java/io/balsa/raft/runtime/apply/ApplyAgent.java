@@ -19,6 +19,7 @@ import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -192,12 +193,12 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     /** Requests a snapshot. */
-    public void snapshot(CompletableFuture<SnapshotInfo> future) {
+    public void snapshot(Optional<Path> backup, CompletableFuture<SnapshotInfo> future) {
         execute(() -> quarantine
                 .divergence()
                 .ifPresentOrElse(
                         divergence -> completer.fail(future, new StateDivergedException(divergence)),
-                        () -> snapshots.request(position, !hasState(), this::execute, future)));
+                        () -> snapshots.request(position, !hasState(), this::execute, backup, future)));
     }
 
     /** Runs a completion on this agent's thread. */

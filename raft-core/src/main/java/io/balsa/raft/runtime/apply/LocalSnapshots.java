@@ -8,11 +8,13 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Waiters;
+import io.balsa.raft.runtime.snapshot.ExportSink;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.StateSnapshots;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +58,7 @@ public final class LocalSnapshots {
      */
     void poll(AppliedPosition position, long backlog, boolean busy, Consumer<Runnable> applyThread) {
         if (isPossible(position) && trigger.isDue(position, busy || trigger.isLargeBacklog(backlog))) {
-            take(position, applyThread, new CompletableFuture<>());
+            take(position, applyThread, Optional.empty(), new CompletableFuture<>());
         }
     }
 
@@ -77,11 +79,12 @@ public final class LocalSnapshots {
         return position.index() > publisher.newestIndex();
     }
 
-    /** Takes a snapshot on request. */
+    /** Takes a snapshot on request. One for a {@code backup} file is written there, and not to the storage. */
     void request(
             AppliedPosition position,
             boolean restoring,
             Consumer<Runnable> applyThread,
+            Optional<Path> backup,
             CompletableFuture<SnapshotInfo> future) {
         if (stopped) {
             completer.fail(future, new NodeStoppedException("the node has stopped"));
@@ -90,7 +93,7 @@ public final class LocalSnapshots {
         } else if (!hasNewEntries(position) || !position.knowsMembership()) {
             refuse(future, ChangeRefusal.NOTHING_TO_SNAPSHOT);
         } else {
-            take(position, applyThread, future);
+            take(position, applyThread, backup, future);
         }
     }
 
@@ -99,7 +102,10 @@ public final class LocalSnapshots {
     }
 
     private void take(
-            AppliedPosition position, Consumer<Runnable> applyThread, CompletableFuture<SnapshotInfo> future) {
+            AppliedPosition position,
+            Consumer<Runnable> applyThread,
+            Optional<Path> backup,
+            CompletableFuture<SnapshotInfo> future) {
         waiting = Optional.of(future); // before the state machine is asked, which may hang
         Optional<SnapshotWriter> view;
         List<SnapshotContent.Captured> sections;
@@ -129,14 +135,15 @@ public final class LocalSnapshots {
                 view.get(),
                 result -> applyThread.accept(() -> {
                     underWay = false;
-                    result.info().ifPresent(info -> {
+                    if (result.info().isPresent() && backup.isEmpty()) {
                         trigger.taken(entries, bytes);
-                        completer.complete(future, info);
-                    });
+                    }
+                    result.info().ifPresent(info -> completer.complete(future, info));
                     result.failure().ifPresent(failure -> failed(future, failure));
                     signalIdle();
                 }),
-                trigger.trailingEntries()));
+                trigger.trailingEntries(),
+                backup.map(file -> new ExportSink(publisher.cluster(), label, file, future::isDone))));
     }
 
     private void failed(CompletableFuture<?> future, Exception failure) {

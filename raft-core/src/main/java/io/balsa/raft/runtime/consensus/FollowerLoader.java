@@ -55,10 +55,8 @@ public final class FollowerLoader {
         } else if (wanted instanceof Load.Piece chunk) {
             read(chunk);
         } else if (wanted instanceof Load.Entries load) {
-            agent.load(
-                    load.fromIndex(),
-                    load.toIndex(),
-                    load.maxBytes(),
+            agent.loadForFollower(
+                    load,
                     () -> leadership.isOf(term) && load.fromIndex() > baseIndex,
                     runs -> consensus.accept(new Input.Loaded(load.follower(), runs)));
         }

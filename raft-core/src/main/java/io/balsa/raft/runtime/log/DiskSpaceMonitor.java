@@ -8,15 +8,22 @@ import java.util.concurrent.TimeUnit;
 final class DiskSpaceMonitor {
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_CHECKS_PER_COMPACTION = 16;
 
     private final Storage storage;
     private final Clock clock;
+    private Runnable compact = () -> {};
     private boolean full;
+    private long failedChecks;
     private long nextLookNanos;
 
     DiskSpaceMonitor(Storage storage, Clock clock) {
         this.storage = storage;
         this.clock = clock;
+    }
+
+    void whileFull(Runnable action) {
+        compact = action;
     }
 
     /** Whether it is time to try again. */
@@ -39,6 +46,10 @@ final class DiskSpaceMonitor {
         }
         if (full && (!was || isDue())) {
             nextLookNanos = clock.nanoTime() + PAUSE_NANOS;
+            failedChecks = was ? failedChecks + 1 : 1;
+            if (Long.bitCount(failedChecks) == 1 || failedChecks % MAX_CHECKS_PER_COMPACTION == 0) {
+                compact.run();
+            }
         }
         return full != was;
     }

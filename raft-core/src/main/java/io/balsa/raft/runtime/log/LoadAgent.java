@@ -28,7 +28,12 @@ import java.util.stream.Collectors;
 public final class LoadAgent extends AbstractAgent {
 
     private record Request(
-            long from, long to, int maxBytes, BooleanSupplier isWanted, Consumer<List<EntryRun>> reader) {}
+            long from,
+            long to,
+            int maxBytes,
+            BooleanSupplier isWanted,
+            Consumer<List<EntryRun>> reader,
+            boolean forFollower) {}
 
     private record ChunkRequest(Load.Piece chunk, Consumer<Optional<ByteBuffer>> reader) {}
 
@@ -39,6 +44,7 @@ public final class LoadAgent extends AbstractAgent {
     private final long checkIntervalNanos;
     private final SnapshotChunkReader chunks;
     private final Scrubber scrubber;
+    private final CorruptEntries corruptEntries;
     private final Inbox<Request> requests = new Inbox<>();
     private final Inbox<ChunkRequest> chunkRequests = new Inbox<>();
     private final Inbox<Set<NodeId>> receivers = new Inbox<>();
@@ -56,9 +62,11 @@ public final class LoadAgent extends AbstractAgent {
             Storage storage,
             Clock clock,
             Runnable snapshot,
+            CorruptEntries corruptEntries,
             Optional<Duration> silenceThreshold) {
         super("load");
         this.storage = storage;
+        this.corruptEntries = corruptEntries;
         this.clock = clock;
         this.checkIntervalNanos = silenceThreshold
                 .map(threshold -> Math.min(MAX_CHECK_INTERVAL_NANOS, threshold.toNanos()))
@@ -74,7 +82,13 @@ public final class LoadAgent extends AbstractAgent {
      * @param isWanted whether the storage must still have them; asked on the load agent's thread
      */
     public void load(long from, long to, int maxBytes, BooleanSupplier isWanted, Consumer<List<EntryRun>> reader) {
-        requests.put(new Request(from, to, maxBytes, isWanted, reader));
+        requests.put(new Request(from, to, maxBytes, isWanted, reader, false));
+        wake();
+    }
+
+    /** The same for a follower, which gets a snapshot in place of unreadable entries; {@code reader} then receives none. */
+    public void loadForFollower(Load.Entries load, BooleanSupplier isWanted, Consumer<List<EntryRun>> reader) {
+        requests.put(new Request(load.fromIndex(), load.toIndex(), load.maxBytes(), isWanted, reader, true));
         wake();
     }
 
@@ -129,10 +143,25 @@ public final class LoadAgent extends AbstractAgent {
         try {
             return storage.read(request.from, request.to, request.maxBytes);
         } catch (StorageException e) {
-            if (request.isWanted.getAsBoolean()) {
+            if (!request.isWanted.getAsBoolean()) {
+                return List.of(); // truncated by a new leader, or compacted
+            }
+            if (!request.forFollower) {
                 throw e;
             }
-            return List.of(); // truncated by a new leader, or compacted
+            return readFirst(request);
+        }
+    }
+
+    /** Finds the unreadable entry by serving those before it one at a time. */
+    private List<EntryRun> readFirst(Request request) {
+        try {
+            return storage.read(request.from, request.to, 1);
+        } catch (StorageException e) {
+            if (request.isWanted.getAsBoolean() && !corruptEntries.replace(request.from, e)) {
+                throw e;
+            }
+            return List.of();
         }
     }
 

@@ -87,6 +87,11 @@ public final class LogAgent extends AbstractAgent {
         diskSpace = new DiskSpaceMonitor(storage, clock);
     }
 
+    /** Sets an action that frees space. It runs when the disk fills, then at growing intervals. Called before the agent starts. */
+    public void whileFull(Runnable compact) {
+        diskSpace.whileFull(compact);
+    }
+
     /** Called by the consensus agent. The core bounds the unsynced bytes. */
     public void write(Ready ready) {
         unsynced.add(bytesOf(ready.entries()));

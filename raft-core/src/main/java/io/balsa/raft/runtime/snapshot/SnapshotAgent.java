@@ -35,13 +35,15 @@ public final class SnapshotAgent extends AbstractAgent {
      *
      * @param whenDone receives the result on this agent's thread
      * @param trailingEntries how many covered entries stay in the log
+     * @param backup where to write it instead of the storage
      */
     public record Capture(
             Label label,
             List<SnapshotContent.Captured> sections,
             SnapshotWriter view,
             Consumer<Result> whenDone,
-            long trailingEntries) {}
+            long trailingEntries,
+            Optional<SnapshotSink> backup) {}
 
     private final Storage storage;
     private final boolean compress;
@@ -133,16 +135,17 @@ public final class SnapshotAgent extends AbstractAgent {
     private Result write(Capture capture) {
         try {
             checkCancelled(); // a stopping node does not start the writer
+            if (capture.backup.isPresent()) {
+                try (SnapshotSink sink = capture.backup.get()) {
+                    fill(sink, capture);
+                    return new Result(Optional.of(sink.commit()), Optional.empty());
+                }
+            }
             Label label = capture.label;
             probe.onSnapshotBegun(label.last);
             SnapshotInfo info;
             try (SnapshotSink sink = storage.beginSnapshot(label.last, label.membershipIndex, label.membership)) {
-                if (capture.view instanceof StateSnapshots.FileSet set) {
-                    SnapshotFile.Progress progress = this::checkCancelled;
-                    sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
-                } else {
-                    write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
-                }
+                fill(sink, capture);
                 info = publisher.publish(sink);
             }
             publisher.taken(info);
@@ -150,12 +153,21 @@ public final class SnapshotAgent extends AbstractAgent {
             consensus.accept(new Input.SnapshotTaken(info, capture.trailingEntries, publisher.corruptIndex()));
             return new Result(Optional.of(info), Optional.empty());
         } catch (IOException | StorageException e) {
-            if (!cancelled) { // cancellation at shutdown is not a failure
+            if (!cancelled && capture.backup.isEmpty()) { // cancellation at shutdown is not a failure
                 probe.onSnapshotFailed(e);
             }
             return new Result(Optional.empty(), Optional.of(e));
         } finally {
             close(capture.view);
+        }
+    }
+
+    private void fill(SnapshotSink sink, Capture capture) throws IOException {
+        if (capture.view instanceof StateSnapshots.FileSet set) {
+            SnapshotFile.Progress progress = this::checkCancelled;
+            sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
+        } else {
+            write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
         }
     }
 

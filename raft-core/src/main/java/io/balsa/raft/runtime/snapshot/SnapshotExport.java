@@ -169,9 +169,21 @@ public final class SnapshotExport {
 
         @Override
         public OutputStream open() throws IOException {
-            FileChannel opened = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
-            channel = opened;
-            return Channels.newOutputStream(opened);
+            return Channels.newOutputStream(channel());
+        }
+
+        void write(ByteBuffer bytes, long position) throws IOException {
+            long next = position;
+            while (bytes.hasRemaining()) {
+                next += channel().write(bytes, next);
+            }
+        }
+
+        private FileChannel channel() throws IOException {
+            if (channel == null) {
+                channel = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+            }
+            return channel;
         }
 
         @Override

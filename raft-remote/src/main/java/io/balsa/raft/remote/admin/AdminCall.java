@@ -22,6 +22,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.text.Numbers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -186,8 +188,11 @@ final class AdminCall {
     /** Exports every write that was acknowledged before the request, unless it asks for {@code consistency=local}. */
     private Response export() throws IOException {
         return switch (request.parameter(AdminRoute.CONSISTENCY).orElse("linearizable")) {
-            case "local" -> exportLatest();
-            case "linearizable", "lease" -> await(node.snapshots().covering(readIndex()), covering -> exportLatest());
+            case "local" -> download(node.snapshots()::export);
+            case "linearizable", "lease" -> {
+                long index = readIndex();
+                yield download(file -> node.snapshots().backup(index, file));
+            }
             default -> throw new HttpProblem(400, "consistency must be linearizable, lease or local");
         };
     }
@@ -210,12 +215,12 @@ final class AdminCall {
         }
     }
 
-    private Response exportLatest() throws IOException {
+    private Response download(Function<Path, CompletableFuture<SnapshotInfo>> export) throws IOException {
         Downloads.Download download = downloads.next();
         boolean sending = false;
         try {
             Response response = await(
-                    node.snapshots().export(download.file()),
+                    export.apply(download.file()),
                     info -> Response.stream("application/octet-stream", Files.size(download.file()), download)
                             .with("Content-Disposition", "attachment; filename=\"snapshot-" + info.index() + "\""));
             sending = response.status() == 200;
