@@ -1,0 +1,86 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
+import static io.balsa.raft.runtime.LocalCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A standalone node is closed while its restore is blocked. */
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ClosingDuringRestoreTest {
+
+    private final LocalNetwork network = new LocalNetwork(1);
+    private final MemoryStorage storage = new MemoryStorage();
+    private final CompletableFuture<Void> gate = new CompletableFuture<>();
+    private final GatedDatabase database = new GatedDatabase(1, "restore", gate);
+    private RaftNode node;
+
+    @BeforeEach
+    void closeDuringRestore() throws Exception {
+        try (RaftNode first = start(new GatedDatabase(1 << 20))) {
+            get(first.awaitLeader());
+            get(first.snapshots().covering(get(first.readIndex())));
+        }
+        node = start(database);
+        await().atMost(PATIENCE).until(() -> database.calls.contains("restore"));
+        node.close();
+    }
+
+    @AfterEach
+    void close() {
+        gate.complete(null);
+        network.close();
+    }
+
+    @Test
+    void theRestoreEndsAtItsNextReadAndTheDatabaseIsClosed() {
+        gate.complete(null);
+
+        await().atMost(PATIENCE).until(() -> database.calls.contains("close"));
+        assertThat(database.calls).containsExactly("restore", "close");
+        assertThat(node.health().problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.sentence()).isEqualTo("the node is closed"));
+    }
+
+    @Test
+    void theStorageIsClosedWhenTheRestoreReturns() {
+        Runnable reopen = () -> storage.open(node.identity(), node.status().membership());
+        assertThatThrownBy(reopen::run).hasMessageContaining("in use");
+
+        gate.complete(null);
+
+        await().atMost(PATIENCE).untilAsserted(() -> assertThatCode(reopen::run).doesNotThrowAnyException());
+    }
+
+    private RaftNode start(GatedDatabase stateMachine) {
+        RaftNode started = RaftNode.builder()
+                .cluster("test")
+                .id(1)
+                .member(1, "node1")
+                .stateMachine(stateMachine)
+                .storage(storage)
+                .transport(network.transport())
+                .config(RaftConfig.builder()
+                        .closeTimeout(Duration.ofMillis(200))
+                        .snapshots(SnapshotConfig.builder().compress(false).build())
+                        .build())
+                .build();
+        started.start();
+        return started;
+    }
+}
