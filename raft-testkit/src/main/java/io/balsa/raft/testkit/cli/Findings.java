@@ -34,14 +34,14 @@ final class Findings {
     }
 
     /** The same for multi-group hosts, whose runs cannot be shrunk. */
-    static String ofHosts(Failure failure) {
+    static String ofHosts(Failure failure, String command) {
         return String.format(
                 Locale.ROOT,
                 "VIOLATION in seed %d after %.6f simulated s%n  %s%n  to read it: %s replay --hosts --seed %d%n",
                 failure.seed(),
                 failure.simulatedNanos() / 1e9,
                 failure.violation().getMessage(),
-                Surroundings.COMMAND,
+                command,
                 failure.seed());
     }
 

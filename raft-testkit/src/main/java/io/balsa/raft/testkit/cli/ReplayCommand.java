@@ -7,7 +7,6 @@ import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.sweep.Verdict;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
-import io.balsa.raft.testkit.world.HostRun;
 import io.balsa.raft.testkit.world.Story;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code replay}: the story of a run, so that a person can read it. */
@@ -57,6 +57,10 @@ final class ReplayCommand implements Callable<Integer> {
             defaultValue = "80",
             description = "How much of the trace the diagram shows. Default: ${DEFAULT-VALUE}.")
     private int last;
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private TestkitMain program;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -97,7 +101,10 @@ final class ReplayCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--hosts needs --seed and does not support --mermaid");
         }
         PrintWriter out = spec.commandLine().getOut();
-        ClusterRun.Result result = new HostRun(what.seed.get(), Optional.of(new TextStory(out, messages))).run();
+        ClusterRun.Result result = program.hostStack
+                .runs()
+                .apply(what.seed.get(), Optional.of(new TextStory(out, messages)))
+                .run();
         out.println("settings: " + result.plan().config());
 
         out.println(Findings.line(result));

@@ -4,7 +4,6 @@ import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.sweep.Sweep;
 import io.balsa.raft.testkit.sweep.SweepResult;
 import io.balsa.raft.testkit.world.ClusterRun;
-import io.balsa.raft.testkit.world.HostRun;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code sweep}: many seeds, summed up and judged. */
@@ -50,6 +50,10 @@ final class SweepCommand implements Callable<Integer> {
     @Option(names = "--hosts", description = "Simulate multi-group hosts instead of standalone nodes.")
     private boolean hosts;
 
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private TestkitMain program;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -73,7 +77,9 @@ final class SweepCommand implements Callable<Integer> {
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
         Sweep.Listener listener = listener(out, progress);
-        SweepResult result = (hosts ? new Sweep(request, HostRun::run, listener) : new Sweep(request, listener)).run();
+        Sweep.Engine ofHosts =
+                seed -> program.hostStack.runs().apply(seed, Optional.empty()).run();
+        SweepResult result = (hosts ? new Sweep(request, ofHosts, listener) : new Sweep(request, listener)).run();
         progress.clear();
         report(out, result);
         return result.verdict().exitCode();
@@ -94,7 +100,7 @@ final class SweepCommand implements Callable<Integer> {
             @Override
             public void onFailure(Failure failure) {
                 progress.clear();
-                out.print(hosts ? Findings.ofHosts(failure) : Findings.of(failure));
+                out.print(hosts ? Findings.ofHosts(failure, program.hostStack.command()) : Findings.of(failure));
                 out.flush();
             }
 

@@ -35,21 +35,34 @@ public final class TestkitMain implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    private TestkitMain() {}
+    final HostStack hostStack;
+
+    private TestkitMain(HostStack hostStack) {
+        this.hostStack = hostStack;
+    }
 
     /** Runs the program and ends the process. */
     public static void main(String[] args) {
+        launch(HostStack.EMBEDDED, args);
+    }
+
+    /** Like {@link #main}, with other runs for {@code --hosts}. */
+    public static void launch(HostStack hostStack, String[] args) {
         // The core checks itself in assertions: they belong to what a simulation looks at. Before any of it is loaded.
         TestkitMain.class.getClassLoader().setPackageAssertionStatus("io.balsa.raft", true);
         // What nodes log is not asked for here: the story of a run tells more.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         PrintWriter out = new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        System.exit(commandLine().setOut(out).execute(args));
+        System.exit(commandLine(hostStack).setOut(out).execute(args));
     }
 
     /** The whole command line, without side effects on the process: for {@link #main} and for tests. */
     static CommandLine commandLine() {
-        return new CommandLine(new TestkitMain())
+        return commandLine(HostStack.EMBEDDED);
+    }
+
+    private static CommandLine commandLine(HostStack hostStack) {
+        return new CommandLine(new TestkitMain(hostStack))
                 .setParameterExceptionHandler(TestkitMain::wrongUsage)
                 .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command))
                 .setExitCodeExceptionMapper(failure -> USAGE);

@@ -4,6 +4,24 @@ package io.balsa.raft.testkit.coverage;
 public enum HostCounter {
     /** One for each seed. */
     RUNS("host runs", 1),
+    /** A client received the result of a session command. */
+    SESSION_COMMANDS("session commands acknowledged", 1),
+    /** A client died while it waited for a result. */
+    CLIENTS_KILLED_IN_FLIGHT("clients killed with requests in flight", 1),
+    /** Dead clients left as many sessions as a group keeps. */
+    SESSION_QUOTAS("session quotas filled by dead clients", 1),
+    /** Dead clients left as many unacknowledged results as a group keeps. */
+    RESULT_QUOTAS("result quotas filled by dead clients", 1),
+    /** Clients with short deadlines left a leader that had gone silent. */
+    SILENT_HOSTS("silent leaders left by impatient clients", 1),
+    /** All groups were restored from backups under running clients. */
+    RESTORES("restores under running clients", 1),
+    /** All groups were bootstrapped again under running clients. */
+    NEW_BOOTSTRAPS("new bootstraps under running clients", 1),
+    /** A minority was stopped after the groups had settled (L8). */
+    MINORITY_STOPS("minorities stopped after settling", 1),
+    /** A minority was stopped when health was clean, but the groups had not settled (L9). */
+    EARLY_MINORITY_STOPS("minorities stopped on clean health, before settling", 1),
     /** A replica stopped its timers. */
     QUIESCED("replicas quiesced", 20_000),
     /** A replica restarted them. */

@@ -67,6 +67,7 @@ final class GroupApplication {
     void onApplied(EntryRun run, long index, byte[] result) {
         if (index == 1 && has(Trait.DURABLE) && !group.oracle.equals(replayedHistory)) {
             replay = new FullReplay(cluster.plan.config());
+            replay.limitSessions(SimulatedGroup.SESSION_LIMITS);
             replayedHistory = group.oracle;
         }
         if (replay != null) {

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The hosts, groups and clock of one {@link HostRun}. */
+/** The hosts, groups, clients and clock of one {@link HostRun}. */
 final class HostCluster {
 
     /** The election timeout of every plan, in nanoseconds. */
@@ -28,13 +29,15 @@ final class HostCluster {
     final Draws draws;
     final HostLinks links;
     final SimulatedNetwork network;
+    final ClientLinks clientLinks;
+    final HostClients clients;
     final Coverage coverage = new Coverage();
     final Answers answers = new Answers();
     final List<SimulatedHost> hosts = new ArrayList<>();
     final List<SimulatedGroup> groups = new ArrayList<>();
     private @Nullable Violation violation;
 
-    HostCluster(Plan plan, Optional<Story> story) {
+    HostCluster(Plan plan, Optional<Story> story, Function<HostCluster, HostClient.Factory> clientFactory) {
         this.plan = plan;
         draws = Draws.stream(plan.seed(), "hosts");
         world = new World(Draws.stream(plan.seed(), "ties"), story);
@@ -52,6 +55,21 @@ final class HostCluster {
             }
             groups.add(new SimulatedGroup(this, id, voters));
         }
+        clientLinks = new ClientLinks(this);
+        clients = new HostClients(this, clientFactory.apply(this));
+    }
+
+    /** Starts the hosts on empty disks, and creates the groups. */
+    void bootstrap() {
+        hosts.forEach(SimulatedHost::start);
+        for (SimulatedHost host : hosts) {
+            for (SimulatedGroup group : groups) {
+                if (group.hosts.contains(host)) {
+                    finish("the creation of " + group, host.runtime().create(group.id, group.voters()));
+                }
+            }
+            pass(draws.chance(0.1) ? 4 * TIMEOUT : 0);
+        }
     }
 
     <T> T pick(List<T> choices) {
@@ -66,18 +84,26 @@ final class HostCluster {
     }
 
     void pass(long nanos) {
+        passUntil(nanos, () -> false);
+    }
+
+    /** Tests the condition after every event, and returns whether it came true in time. */
+    boolean passUntil(long nanos, BooleanSupplier condition) {
         long end = world.in(nanos, () -> {}).timeNanos();
-        while (violation == null && world.isDueBy(end)) {
+        boolean isTrue = condition.getAsBoolean();
+        while (!isTrue && violation == null && world.isDueBy(end)) {
             try {
                 world.step();
             } catch (SimulatedDisk.PowerCut cut) {
                 world.tell("power", () -> "is cut");
             }
             hosts.forEach(SimulatedHost::crashIfDiskFailed);
+            isTrue = condition.getAsBoolean();
         }
         if (violation != null) {
             throw violation;
         }
+        return isTrue;
     }
 
     void await(String invariant, String what, long nanos, BooleanSupplier condition) {
@@ -97,12 +123,19 @@ final class HostCluster {
         return request.join();
     }
 
-    /** Ends all faults. Without any request, each group must then converge and become quiescent (G2). */
-    void settle() {
-        long lateNanos = links.heal();
+    /** Ends all faults, and returns the time until the last late frame or request has arrived. */
+    long endFaults() {
+        clients.endEpisode();
+        long lateNanos = Math.max(links.heal(), clientLinks.heal());
         hosts.forEach(host -> host.faults.calm());
         hosts.forEach(SimulatedHost::repair);
-        pass(lateNanos + TIMEOUT / 2); // a returning host wakes its groups within a few beats
+        return lateNanos;
+    }
+
+    /** Ends all faults. Without any new request, each group must then converge and become quiescent (G2). */
+    void settle() {
+        pass(endFaults() + TIMEOUT / 2); // a returning host wakes its groups within a few beats
+        clients.awaitResults();
         for (SimulatedHost host : hosts) {
             await(
                     "G5",
@@ -111,11 +144,11 @@ final class HostCluster {
                     () -> host.logBytes() <= SimulatedHost.MAX_LOG_BYTES);
         }
         groups.forEach(group -> group.application.awaitSettled());
-        await(
-                "G2",
-                "all groups to converge and quiesce",
-                PATIENCE,
-                () -> groups.stream().allMatch(group -> group.isComplete() && group.isQuiescentOn(hosts)));
+        await("G2", "all groups to converge and quiesce", PATIENCE, this::isSettled);
         groups.forEach(group -> group.oracle.fullCheck());
+    }
+
+    boolean isSettled() {
+        return groups.stream().allMatch(group -> group.isComplete() && group.isQuiescentOn(hosts));
     }
 }

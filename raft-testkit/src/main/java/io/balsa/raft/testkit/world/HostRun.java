@@ -3,8 +3,10 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups quiescent. Of the
@@ -14,15 +16,17 @@ public final class HostRun {
 
     private static final int EPISODES = 4;
 
-    private record Episode(String name, Runnable action) {}
-
     private final HostCluster cluster;
     private int episodes;
     private String current = "bootstrap";
 
-    /** The run of this seed, optionally with a trace. */
+    /** The run of this seed with embedded clients, optionally with a trace. */
     public HostRun(long seed, Optional<Story> trace) {
-        cluster = new HostCluster(Plan.basic(seed), trace);
+        this(seed, trace, cluster -> timeoutNanos -> new EmbeddedClient(cluster, timeoutNanos));
+    }
+
+    HostRun(long seed, Optional<Story> trace, Function<HostCluster, HostClient.Factory> clients) {
+        cluster = new HostCluster(Plan.basic(seed), trace, clients);
     }
 
     /** Runs a seed without a trace. */
@@ -35,7 +39,8 @@ public final class HostRun {
         cluster.coverage.count(HostCounter.RUNS);
         Optional<Violation> violation = Optional.empty();
         try {
-            bootstrap();
+            cluster.bootstrap();
+            cluster.settle();
             runEpisodes();
         } catch (RuntimeException | AssertionError e) {
             violation = Optional.of(Causes.asViolation(current, e));
@@ -56,49 +61,35 @@ public final class HostRun {
                 violation);
     }
 
-    private void bootstrap() {
-        cluster.hosts.forEach(SimulatedHost::start);
-        for (SimulatedHost host : cluster.hosts) {
-            for (SimulatedGroup group : cluster.groups) {
-                if (group.hosts.contains(host)) {
-                    cluster.finish("the creation of " + group, host.runtime().create(group.id, group.initial));
-                }
-            }
-            cluster.pass(cluster.draws.chance(0.1) ? 4 * HostCluster.TIMEOUT : 0);
-        }
-        cluster.settle();
-    }
-
     private void runEpisodes() {
-        IdleEpisodes idle = new IdleEpisodes(cluster);
-        BusyEpisodes busy = new BusyEpisodes(cluster);
-        ReplicaEpisodes replicas = new ReplicaEpisodes(cluster);
-        List<Episode> choices = List.of(
-                new Episode("idleness", idle::stayIdle),
-                new Episode("host crash", idle::crashHost),
-                new Episode("host pause", idle::pauseHost),
-                new Episode("partition", idle::partitionHost),
-                new Episode("replica failure", idle::failReplica),
-                new Episode("disk stall", idle::stallDisk),
-                new Episode("blocked group", busy::blockGroup),
-                new Episode("hot group", busy::overloadGroup),
-                new Episode("backlog", busy::overloadHosts),
-                new Episode("random faults", busy::injectFaults),
-                new Episode("random faults", busy::injectFaults),
-                new Episode("full disk", busy::fillDisk),
-                new Episode("corruption", busy::corruptLog),
-                new Episode("rejoin", replicas::deleteAndRejoin),
-                new Episode("late join", replicas::joinLate));
+        List<Episode> choices = new ArrayList<>(ServerEpisodes.all(cluster));
+        choices.addAll(ClientEpisodes.all(cluster));
         for (; episodes < EPISODES; episodes++) {
             Episode episode = cluster.pick(choices);
-            current = episode.name;
-            cluster.world.tell("episode", episode::name);
-            episode.action.run();
-            cluster.settle();
+            begin(episode.name());
+            cluster.clients.beginEpisode();
+            episode.action().run();
+            recover(episodes == EPISODES - 1 ? 1 : 0.2);
         }
-        current = "final restart";
+        begin("final restart");
         cluster.hosts.forEach(SimulatedHost::crash);
-        cluster.settle();
+        recover(0.2);
         cluster.groups.forEach(group -> group.insist(group.hosts, group::read));
+    }
+
+    private void begin(String episode) {
+        current = episode;
+        cluster.world.tell("episode", () -> episode);
+    }
+
+    /** Ends an episode. With this probability it tries a closing rule: only one, because trying it changes the state. */
+    private void recover(double probability) {
+        if (cluster.draws.chance(probability)) {
+            MinorityCheck check = new MinorityCheck(cluster);
+            if (cluster.draws.nextBoolean() || !check.checkOnceHealthy()) {
+                check.checkSettled();
+            }
+        }
+        cluster.settle();
     }
 }

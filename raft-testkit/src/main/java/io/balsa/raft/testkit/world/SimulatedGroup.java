@@ -1,9 +1,14 @@
 package io.balsa.raft.testkit.world;
 
+import io.balsa.raft.Applied;
+import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.ResultDroppedException;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.Answers;
@@ -11,38 +16,54 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
-/**
- * One group on simulated hosts, with its oracle and clients. Each command increments a counter, so a history is linearizable if no
- * command counts twice and no operation misses one that completed before it began (R1).
- */
+/** One group on simulated hosts, with its oracle and the requests that episodes send straight to its replicas. */
 final class SimulatedGroup {
 
+    /** Small enough that a few dead clients reach them. */
+    static final SessionLimits SESSION_LIMITS = new SessionLimits(12, 16, 48, 1 << 20, 1 << 23);
+
     final int id;
-    final Membership initial;
-    final SafetyOracle oracle;
     final GroupApplication application;
+    final CounterHistory history = new CounterHistory();
+
+    /** Replaced when a restore or a new bootstrap starts another history. */
+    SafetyOracle oracle;
 
     /** The hosts that must have a replica. */
     final List<SimulatedHost> hosts;
 
     private final HostCluster cluster;
-    private final Map<Long, Long> countByCommand = new TreeMap<>(); // 0 if it was refused
-    private long commands;
-    private long observed;
 
     SimulatedGroup(HostCluster cluster, int id, List<SimulatedHost> hosts) {
         this.cluster = cluster;
         this.id = id;
         this.hosts = hosts;
-        initial = Membership.ofVoters(hosts.stream().map(host -> host.member).toList());
-        oracle = new SafetyOracle(initial, cluster.plan.config());
+        oracle = newOracle();
         application = new GroupApplication(cluster, this);
+    }
+
+    private SafetyOracle newOracle() {
+        SafetyOracle fresh = new SafetyOracle(voters(), cluster.plan.config());
+        fresh.limitSessions(SESSION_LIMITS);
+        return fresh;
+    }
+
+    /** The membership to bootstrap with. */
+    Membership voters() {
+        return Membership.ofVoters(hosts.stream().map(host -> host.member).toList());
+    }
+
+    /** All replicas are lost, and the group is about to be bootstrapped again. */
+    void beginNewHistory() {
+        oracle = newOracle();
+        history.onRestored(0);
     }
 
     /** The running replicas on these hosts. */
@@ -107,6 +128,16 @@ final class SimulatedGroup {
         }
     }
 
+    /** Changes the membership. An attempt with an unknown outcome may have made the change; a write then commits it. */
+    void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
+        insist(
+                hosts,
+                leader -> isMade.test(leader.node.status().membership())
+                        ? write(leader)
+                        : request.apply(leader.node.membership()));
+        cluster.coverage.count(Counter.SIMPLE_CHANGES);
+    }
+
     /** Does not wait; the outcome is checked all the same. */
     void startWrite(SimulatedReplica replica) {
         var unused = write(replica);
@@ -121,61 +152,74 @@ final class SimulatedGroup {
     }
 
     CompletableFuture<?> write(SimulatedReplica replica, int bytes) {
-        long command = ++commands;
-        long least = observed + 1;
-        return replica.node
-                .propose(ByteBuffer.allocate(bytes).putLong(command).array())
-                .whenComplete((applied, failure) -> {
-                    if (failure == null) {
-                        long count = ByteBuffer.wrap(applied.result()).getLong();
-                        onCounted(command, count);
-                        observe(Answers.Kind.ACKNOWLEDGED, count, least);
-                    } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
-                        onCounted(command, 0);
-                        cluster.answers.count(Answers.Kind.REFUSED);
-                    } else {
-                        onFailed(Answers.Kind.UNKNOWN, failure);
-                    }
-                });
+        long command = history.newCommand();
+        CompletableFuture<Applied> result = replica.node.propose(
+                ByteBuffer.allocate(bytes).putLong(command).array());
+        checkWrite(command, result);
+        cluster.clients.onTraffic(this);
+        return result;
     }
 
     CompletableFuture<?> read(SimulatedReplica replica) {
-        long least = observed;
         ReadPolicy policy = cluster.draws.nextBoolean() ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
-        return replica.node.read(policy, replica::count).whenComplete((count, failure) -> {
+        CompletableFuture<Long> result = replica.node.read(policy, replica::count);
+        checkRead(result, count -> count);
+        cluster.clients.onTraffic(this);
+        return result;
+    }
+
+    // --- checks ---
+
+    /** Checks the outcome of a command that has just been proposed. */
+    void checkWrite(long command, CompletableFuture<Applied> result) {
+        CounterHistory.Start start = history.now();
+        var unused = result.whenComplete((applied, failure) -> check(() -> {
             if (failure == null) {
-                observe(Answers.Kind.READ, count, least);
+                cluster.answers.count(Answers.Kind.ACKNOWLEDGED);
+                history.onAcknowledged(
+                        command, ByteBuffer.wrap(applied.result()).getLong(), start);
+            } else if (failure instanceof ResultDroppedException) {
+                history.onResultDropped(command);
+            } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
+                cluster.answers.count(Answers.Kind.REFUSED);
+                history.onRefused(command);
+            } else {
+                onFailed(Answers.Kind.UNKNOWN, failure);
+            }
+        }));
+    }
+
+    /** Checks the outcome of a linearizable read that has just begun. */
+    <T> void checkRead(CompletableFuture<T> result, ToLongFunction<T> count) {
+        CounterHistory.Start start = history.now();
+        var unused = result.whenComplete((answer, failure) -> check(() -> {
+            if (failure == null) {
+                cluster.answers.count(Answers.Kind.READ);
+                history.onRead(count.applyAsLong(answer), start);
             } else {
                 onFailed(Answers.Kind.READ_REFUSED, failure);
             }
-        });
+        }));
     }
 
-    /** A replica or a client has seen this outcome of a command. */
+    /** A replica has applied a command. */
     void onCounted(long command, long count) {
-        Long earlier = countByCommand.putIfAbsent(command, count);
-        if (earlier != null && earlier != count) {
-            cluster.fail(
-                    this,
-                    new Violation(
-                            "R1",
-                            "command " + command + " has the results " + earlier + " and " + count
-                                    + " (0 is a refusal)"));
-        }
-    }
-
-    private void observe(Answers.Kind kind, long count, long least) {
-        cluster.answers.count(kind);
-        observed = Math.max(observed, count);
-        if (count < least) {
-            cluster.fail(this, new Violation("R1", kind + " returned " + count + " instead of at least " + least));
-        }
+        check(() -> history.onApplied(command, count));
     }
 
     private void onFailed(Answers.Kind kind, Throwable failure) {
         cluster.answers.count(kind);
-        if (!(failure instanceof RaftException)) {
+        if (!(failure instanceof RaftException || failure instanceof CancellationException)) {
             cluster.fail(this, failure);
+        }
+    }
+
+    /** The caller is a future or a node, which would swallow a violation. */
+    private void check(Runnable rule) {
+        try {
+            rule.run();
+        } catch (RuntimeException e) {
+            cluster.fail(this, e);
         }
     }
 

@@ -43,7 +43,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     final Member member;
     final ServerDisk faults;
     private final Draws draws;
-    private final SimulatedDisk disk;
+    private SimulatedDisk disk;
     private final ServerClock clock;
     private final HostParts.Limits limits;
     private final boolean scrubs;
@@ -163,6 +163,17 @@ final class SimulatedHost implements WorldScheduler.Host {
                     this + " has the groups " + runtime().groups() + ", but application data of "
                             + dataByGroup.keySet());
         }
+    }
+
+    /** The host is down, and loses its disk with the application's data. */
+    void replaceDisk() {
+        disk = new SimulatedDisk("disk of host " + number, faults);
+        dataByGroup.clear();
+        databases.clear();
+    }
+
+    SimulatedDisk disk() {
+        return disk;
     }
 
     void pause(long nanos) {

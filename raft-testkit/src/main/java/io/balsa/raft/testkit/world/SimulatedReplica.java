@@ -80,7 +80,7 @@ final class SimulatedReplica implements Probe {
         machine = new CounterMachine(group, inApply);
         boolean durable = group.application.has(Trait.DURABLE);
         database = durable ? Optional.of(host.database(group).connect(machine)) : Optional.empty();
-        NodeParts.Options options = NodeParts.Options.DEFAULT;
+        NodeParts.Options options = NodeParts.Options.DEFAULT.withSessionLimits(SimulatedGroup.SESSION_LIMITS);
         NodeParts parts = new NodeParts(
                 NodeIdentity.groupName(SimulatedHost.CLUSTER, group.id),
                 id,

@@ -1,0 +1,17 @@
+package io.balsa.raft.testkit.cli;
+
+import io.balsa.raft.testkit.world.HostRun;
+import io.balsa.raft.testkit.world.Story;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * What {@code --hosts} simulates. The tests of {@code raft-remote} supply a stack with remote clients.
+ *
+ * @param command starts this program with this stack
+ * @param runs makes the run of a seed, optionally with a trace
+ */
+public record HostStack(String command, BiFunction<Long, Optional<Story>, HostRun> runs) {
+
+    static final HostStack EMBEDDED = new HostStack(Surroundings.COMMAND, HostRun::new);
+}
