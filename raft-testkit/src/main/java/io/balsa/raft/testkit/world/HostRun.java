@@ -14,7 +14,7 @@ import java.util.function.Function;
  */
 public final class HostRun {
 
-    private static final int EPISODES = 4;
+    private static final int EPISODES = 7;
 
     private final HostCluster cluster;
     private int episodes;

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.mutants;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,11 +23,16 @@ final class MutantBuild {
 
     private final Sources project;
     private final Path target;
+    private final String classPath;
 
     /** For the sources of the project at {@code root}; works in {@code target}. */
     MutantBuild(Path root, Path target) throws IOException {
         project = new Sources(root);
         this.target = target;
+        // This module cannot depend on raft-remote, so a mutant of that needs it built beforehand.
+        classPath = System.getProperty("java.class.path")
+                + File.pathSeparator
+                + root.resolve("raft-remote/target/classes");
     }
 
     /**
@@ -67,13 +73,13 @@ final class MutantBuild {
         }
     }
 
-    private static void compile(List<Path> sources, Path classes) throws IOException {
+    private void compile(List<Path> sources, Path classes) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> problems = new DiagnosticCollector<>();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(problems, Locale.ROOT, null)) {
             List<String> options = List.of(
                     "-classpath",
-                    System.getProperty("java.class.path"),
+                    classPath,
                     "-d",
                     classes.toString(),
                     "-encoding",

@@ -17,11 +17,12 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Checks the mutants whose header names a test of this module or of raft-core instead of an invariant. */
+/** Checks the mutants whose header names a test of this module, raft-core or raft-remote instead of an invariant. */
 class UnitTestMutantsTest {
     private static final Path PATCHES = MutantFarm.PATCHES.resolve("by-test");
     private static final Path CORE_TESTS =
             MutantFarm.ROOT.resolve(System.getProperty("mutants.coreTests", "raft-core/target/test-classes"));
+    private static final Path REMOTE = MutantFarm.ROOT.resolve("raft-remote/target");
 
     @Test
     void everyPatchApplies() throws IOException {
@@ -52,7 +53,8 @@ class UnitTestMutantsTest {
 
     private static List<Throwable> failures(Mutant mutant, Path classes) throws ClassNotFoundException {
         String[] name = mutant.of("breaks").split("#", 2);
-        try (FolderFirstLoader loader = new FolderFirstLoader(classes, CORE_TESTS)) {
+        try (FolderFirstLoader loader =
+                new FolderFirstLoader(classes, CORE_TESTS, REMOTE.resolve("classes"), REMOTE.resolve("test-classes"))) {
             Class<?> test = loader.loadClass("io.balsa.raft." + name[0]);
             Method method = Stream.of(test.getDeclaredMethods())
                     .filter(declared -> declared.getName().equals(name[1]))
