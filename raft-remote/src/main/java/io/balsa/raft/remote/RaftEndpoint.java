@@ -272,9 +272,11 @@ public final class RaftEndpoint implements AutoCloseable {
                         "an endpoint with TLS must advertise https, not " + advertised.orElseThrow());
             }
             LiveApi live = new LiveApi(groups::node, addressBook());
-            Router router = router(live);
-            JettyListener listener =
-                    new JettyListener("raft-" + groups.self().value() + "-endpoint", address, tls, limits, router);
+            List<Route> routes = routes(live);
+            Router router = new Router(routes, effectiveAccess(), limits);
+            int maxRequests = (routes.size() + 1) * limits.maxConcurrentRequests(); // refused uploads count as a route
+            JettyListener listener = new JettyListener(
+                    "raft-" + groups.self().value() + "-endpoint", address, tls, maxRequests, router);
             URI uri = EndpointAddress.parse(
                     advertised.orElse(local.getHost() + ":" + listener.port()), tls.isPresent() ? "https" : "http");
             return new RaftEndpoint(groups, uri, router, live, Optional.of(listener));
@@ -292,8 +294,9 @@ public final class RaftEndpoint implements AutoCloseable {
                         "a mounted endpoint needs advertise(url), and takes its port and TLS from the host server");
             }
             LiveApi live = new LiveApi(groups::node, addressBook());
+            Router router = new Router(routes(live), effectiveAccess(), limits);
             return new RaftEndpoint(
-                    groups, EndpointAddress.parse(advertised.get(), "http"), router(live), live, Optional.empty());
+                    groups, EndpointAddress.parse(advertised.get(), "http"), router, live, Optional.empty());
         }
 
         private AccessControl effectiveAccess() {
@@ -311,7 +314,7 @@ public final class RaftEndpoint implements AutoCloseable {
             return node -> Optional.ofNullable(addresses.known().get(node));
         }
 
-        private Router router(LiveApi live) {
+        private List<Route> routes(LiveApi live) {
             List<Route> routes = new ArrayList<>();
             routes.add(BatchRoute.of(new Dispatcher(groups, queries, limits), limits));
             routes.add(new Route("GET", "/groups", AdminApi.INSPECT, 0, this::listGroups, Route.Scope.ANY_GROUPS));
@@ -333,7 +336,7 @@ public final class RaftEndpoint implements AutoCloseable {
                             request -> Response.error(404, "the admin API is not enabled on this endpoint")));
                 }
             }
-            return new Router(routes, effectiveAccess(), limits);
+            return routes;
         }
 
         /** These precede the routes of one group, some of which have the same paths. */

@@ -22,6 +22,9 @@ public record PendingRead<T>(
 
     /** Runs the query, and completes the future if the condition still holds afterwards. Returns whether it did. */
     public boolean serveIf(BooleanSupplier holds, long index, Completer completer) {
+        if (future instanceof ReadSlots.Slot<T> slot) {
+            slot.onStart();
+        }
         T result;
         try {
             result = query.apply(index);

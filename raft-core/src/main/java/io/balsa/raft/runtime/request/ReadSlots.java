@@ -47,6 +47,16 @@ public final class ReadSlots {
         private static final int RELEASED = 2;
 
         private final AtomicInteger state = new AtomicInteger(WAITING);
+        private volatile boolean started;
+
+        void onStart() {
+            started = true;
+        }
+
+        /** Whether the query has begun to run, after which cancelling saves no work. */
+        public boolean hasStarted() {
+            return started;
+        }
 
         /** The node no longer holds the read. Idempotent. */
         public void release() {

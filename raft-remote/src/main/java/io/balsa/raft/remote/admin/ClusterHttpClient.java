@@ -14,7 +14,6 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -46,6 +45,7 @@ public final class ClusterHttpClient {
     private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(3); // includes the handshake
     private static final String JSON = "application/json";
     private static final String BINARY = "application/octet-stream";
+    private static final String UNLISTED_LEADER = "; if it is running, it must advertise an address that clients reach";
     private static final long PROGRESS_MILLIS = 100;
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(500);
@@ -59,6 +59,7 @@ public final class ClusterHttpClient {
     private final boolean plaintext;
     private final HttpClient http;
     private volatile URI preferred;
+    private volatile boolean hasHadAnswer;
 
     private enum UnknownOutcome {
         FAIL,
@@ -118,12 +119,21 @@ public final class ClusterHttpClient {
 
     /** Sends a request that a healthy server answers within four seconds. The path includes any query. */
     public HttpAnswer send(String method, String path, byte[] body) {
-        return send(method, path, body, UnknownOutcome.FAIL, ATTEMPT_TIMEOUT);
+        return send(method, path, body, UnknownOutcome.FAIL, attemptTimeout(method));
     }
 
     /** Like {@link #send(String, String, byte[])}, but also retries after an unknown outcome. */
     public HttpAnswer sendIdempotent(String method, String path, byte[] body) {
-        return send(method, path, body, UnknownOutcome.RETRY, ATTEMPT_TIMEOUT);
+        return send(method, path, body, UnknownOutcome.RETRY, attemptTimeout(method));
+    }
+
+    /** A process that reads once, with a short timeout, would otherwise never get past a silent first server. */
+    private Duration attemptTimeout(String method) {
+        Duration half = timeout.dividedBy(2);
+        boolean isShared = !hasHadAnswer && cluster.size() > 1 && method.equals("GET");
+        return isShared && half.compareTo(SHORTEST_ATTEMPT) >= 0 && half.compareTo(ATTEMPT_TIMEOUT) < 0
+                ? half
+                : ATTEMPT_TIMEOUT;
     }
 
     /** Sends a request that may take the client's whole timeout on one server. */
@@ -266,11 +276,12 @@ public final class ClusterHttpClient {
                     default -> {
                         HttpAnswer answer = answerOf(server, response);
                         preferred = server;
+                        hasHadAnswer = true;
                         return answer;
                     }
                 }
             } catch (ConnectException | HttpConnectTimeoutException e) {
-                failure = server + " cannot be reached";
+                failure = server + " cannot be reached" + (cluster.contains(server) ? "" : UNLISTED_LEADER);
             } catch (SSLHandshakeException e) {
                 failure = "the TLS handshake with " + server + " failed: " + reasonOf(e);
             } catch (IOException e) {
@@ -284,7 +295,9 @@ public final class ClusterHttpClient {
     private HttpResponse<byte[]> exchange(HttpRequest.Builder request, String method, byte[] body) throws IOException {
         request.method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
         try {
-            return http.send(request.build(), BodyHandlers.ofByteArray());
+            HttpRequest built = request.build();
+            long deadlineNanos = System.nanoTime() + built.timeout().orElse(timeout).toNanos();
+            return http.send(built, response -> new TimedBody(deadlineNanos));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new HttpCallException(Outcome.UNKNOWN, "the request was interrupted");
@@ -348,6 +361,11 @@ public final class ClusterHttpClient {
         }
 
         private void failed(String failure, boolean unknown, UnknownOutcome whenUnknown) {
+            int at = cluster.indexOf(next); // -1 for a leader outside of the list, after which the first is next
+            URI following = cluster.get((at + 1) % cluster.size());
+            if (next.equals(preferred)) {
+                preferred = following; // this request may end here, and the next must not meet the same silence
+            }
             mayHaveHappened |= unknown;
             if (unknown && whenUnknown == UnknownOutcome.FAIL) {
                 throw new HttpCallException(
@@ -362,8 +380,7 @@ public final class ClusterHttpClient {
             }
             pause();
             redirects = 0;
-            int at = cluster.indexOf(next); // -1 for a leader outside of the list, after which the first is next
-            next = cluster.get((at + 1) % cluster.size());
+            next = following;
         }
 
         private void pause() {

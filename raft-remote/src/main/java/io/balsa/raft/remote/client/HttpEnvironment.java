@@ -108,7 +108,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                     .body(new BytesRequestContent(Batch.CONTENT_TYPE, batch))
                     .timeout(timeoutNanos + requestNanos, TimeUnit.NANOSECONDS)
                     .idleTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
-                    .onRequestBegin(begun -> attempt.begun = true);
+                    .onRequestBegin(begun -> attempt.begun = true)
+                    .onRequestSuccess(sent -> attempt.uploaded = true);
             request.send(attempt);
             return () -> {
                 var unused = request.abort(new TimeoutException("the endpoint does not reply"));
@@ -131,8 +132,10 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         private final Consumer<List<Reply>> onReplies;
         private final Consumer<Ending> onEnd;
         private volatile boolean begun;
+        private volatile boolean uploaded;
         private volatile int status;
         private int replyCount;
+        private long listings;
 
         Attempt(Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
             this.onReplies = onReplies;
@@ -157,6 +160,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             }
             try {
                 List<Reply> replies = decoder.accept(content);
+                replies.removeIf(reply -> reply.status() == Reply.Status.DIRECTORY && ++listings > 1); // keep-alives
                 replyCount += replies.size();
                 if (replyCount > Batch.MAX_ITEMS + 1) {
                     throw new IllegalArgumentException("the response has too many replies");
@@ -164,6 +168,14 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                 onReplies.accept(replies);
             } catch (IllegalArgumentException e) {
                 var unused = response.abort(e);
+            }
+        }
+
+        /** A refusal may come before the upload has ended. */
+        @Override
+        public void onSuccess(Response response) {
+            if (!hasReplies(response) && !uploaded) {
+                var unused = response.getRequest().abort(new EOFException("the request was refused"));
             }
         }
 

@@ -39,6 +39,7 @@ public final class Router implements HttpHandler {
     private final List<Entry> entries;
     private final AccessControl access;
     private final Semaphore bodyBytes;
+    private final Semaphore discardSlots;
 
     /** A router in which the first matching route wins. */
     public Router(List<Route> routes, AccessControl access, Limits limits) {
@@ -47,6 +48,7 @@ public final class Router implements HttpHandler {
                 .toList();
         this.access = access;
         this.bodyBytes = new Semaphore(limits.maxBufferedBytes());
+        this.discardSlots = new Semaphore(limits.maxConcurrentRequests());
     }
 
     @Override
@@ -84,9 +86,36 @@ public final class Router implements HttpHandler {
             byte[] body = read(exchange, route.maxBodyBytes(), releases);
             return invoke(route, new Request(exchange, caller, group, parameters, body));
         } catch (HttpProblem problem) {
+            releases.forEach(Runnable::run);
+            releases.clear();
             Response refusal = problem.response().with(REFUSED, "true");
+            if (problem.status() != 408 && isUploading(exchange) && discardSlots.tryAcquire()) {
+                releases.add(discardSlots::release);
+                refusal = thenDiscardBody(refusal, exchange);
+            }
             return problem.status() == 405 ? refusal.with("Allow", methods(exchange.path())) : refusal;
         }
+    }
+
+    private static boolean isUploading(Exchange exchange) {
+        return !exchange.header("Content-Length").orElse("0").equals("0")
+                && exchange.header("Expect").isEmpty();
+    }
+
+    /** Closing a connection with unread bytes resets it, and a client that is still uploading then loses the refusal. */
+    private static Response thenDiscardBody(Response refusal, Exchange exchange) {
+        return new Response(refusal.status(), refusal.headers(), refusal.length(), out -> {
+            refusal.body().writeTo(out);
+            out.flush();
+            InputStream in = exchange.body();
+            byte[] buffer = new byte[8 << 10];
+            long startNanos = System.nanoTime();
+            while (in.read(buffer) >= 0) {
+                if (System.nanoTime() - startNanos > UPLOAD_NANOS) {
+                    throw new IOException("the body of a refused request does not end");
+                }
+            }
+        });
     }
 
     private static void authorize(Caller caller, Route route, int group) {

@@ -9,23 +9,19 @@ import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
+import java.net.URI;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Serves batches over HTTP. A quick batch is answered in one write; a slow one streams, so no item delays the rest. */
+/** Admits batches over HTTP, and answers each with a {@link ReplyStream}. */
 public final class BatchRoute {
-
-    private static final long LINGER_MILLIS = 10;
-    private static final int WRITE_BYTES = 64 << 10;
 
     private BatchRoute() {}
 
     public static Route of(Dispatcher dispatcher, Limits limits) {
-        // Hundreds of threads that decode and validate at once would starve the consensus thread.
+        // Hundreds of threads that validate at once would starve the consensus thread.
         Semaphore cores = new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors() / 2), true);
         return new Route(
                 "POST",
@@ -38,26 +34,56 @@ public final class BatchRoute {
 
     private static Response handle(Dispatcher dispatcher, Semaphore cores, Request request)
             throws InterruptedException {
+        long arrivalNanos = System.nanoTime();
         Batch batch;
         RunningBatch running;
-        cores.acquire();
         try {
             batch = decode(request.body());
-            running = dispatcher.start(batch, request.caller());
+            running = start(dispatcher, cores, batch, request);
         } catch (HttpProblem problem) {
             return problem.response().with(Router.REFUSED, "true");
-        } finally {
-            cores.release();
         }
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
         try {
-            byte[] first = next(running, deadlineNanos);
-            return Response.stream(
-                    Batch.CONTENT_TYPE, running.isFinished() ? first.length : -1, body(running, first, deadlineNanos));
+            ReplyStream stream = new ReplyStream(batch, running, arrivalNanos);
+            List<Reply> first = stream.next();
+            Response response = stream.respond(first);
+            return isMisrouted(dispatcher, request, batch, first) ? response.with("Connection", "close") : response;
         } catch (Throwable e) {
             running.close();
             throw e;
         }
+    }
+
+    /** A probe needs no core, so that a busy endpoint does not look silent. */
+    private static RunningBatch start(Dispatcher dispatcher, Semaphore cores, Batch batch, Request request)
+            throws InterruptedException {
+        if (batch.items().isEmpty()) {
+            return dispatcher.start(batch, request.caller());
+        }
+        if (!cores.tryAcquire(batch.waitMillis(), TimeUnit.MILLISECONDS)) {
+            throw new HttpProblem(503, "the endpoint is overloaded: too many commands await validation");
+        }
+        try {
+            return dispatcher.start(batch, request.caller());
+        } finally {
+            cores.release();
+        }
+    }
+
+    /**
+     * Whether a load balancer seems to have sent the whole batch to the wrong node. Its client may be unable to follow
+     * the redirects, and only a new connection gets it another node.
+     */
+    private static boolean isMisrouted(Dispatcher dispatcher, Request request, Batch batch, List<Reply> replies) {
+        List<Reply> redirects = replies.stream()
+                .filter(reply -> reply.status() == Reply.Status.REDIRECT)
+                .toList();
+        if (redirects.isEmpty() || redirects.size() < batch.items().size()) {
+            return false;
+        }
+        String own = dispatcher.ownAddress().orElse("");
+        return own.equals(redirects.get(0).text())
+                || !request.header("Host").orElse("").equalsIgnoreCase(URI.create(own).getAuthority());
     }
 
     private static Batch decode(byte[] body) {
@@ -65,41 +91,6 @@ public final class BatchRoute {
             return Batch.decode(body);
         } catch (IllegalArgumentException e) {
             throw new HttpProblem(400, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static byte[] next(RunningBatch running, long deadlineNanos) throws InterruptedException {
-        running.await(LINGER_MILLIS, Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
-        return Reply.encode(running.take());
-    }
-
-    private static Response.Body body(RunningBatch running, byte[] first, long deadlineNanos) {
-        return new Response.Body() {
-            @Override
-            public void writeTo(OutputStream out) throws IOException {
-                write(first, out);
-                try {
-                    while (!running.isFinished() && System.nanoTime() - deadlineNanos < 0) {
-                        out.flush();
-                        write(next(running, deadlineNanos), out);
-                    }
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new InterruptedIOException("the server is stopping");
-                }
-            }
-
-            @Override
-            public void close() {
-                running.close();
-            }
-        };
-    }
-
-    /** The JDK keeps a direct buffer per thread that is as large as that thread's largest write. */
-    private static void write(byte[] bytes, OutputStream out) throws IOException {
-        for (int offset = 0; offset < bytes.length; offset += WRITE_BYTES) {
-            out.write(bytes, offset, Math.min(WRITE_BYTES, bytes.length - offset));
         }
     }
 }

@@ -16,7 +16,6 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -51,10 +50,7 @@ public final class Dispatcher {
                 0,
                 Status.DIRECTORY,
                 String.join("\n", groups.clientAddresses().known().values()));
-        RunningBatch running = new RunningBatch(
-                batch.items().size(),
-                replyBytes,
-                directory.checksum() == batch.directoryChecksum() ? List.of() : List.of(directory));
+        RunningBatch running = new RunningBatch(batch, replyBytes, directory);
         for (int i = 0; i < batch.items().size(); i++) {
             try {
                 submit(running, i, batch.items().get(i), caller);
@@ -63,6 +59,11 @@ public final class Dispatcher {
             }
         }
         return running;
+    }
+
+    /** The URL that this endpoint announces. */
+    Optional<String> ownAddress() {
+        return Optional.ofNullable(groups.clientAddresses().known().get(groups.self()));
     }
 
     private void submit(RunningBatch running, int index, Item item, Caller caller) {
@@ -133,7 +134,7 @@ public final class Dispatcher {
         } catch (UnsupportedOperationException e) {
             read = CompletableFuture.failedFuture(e);
         }
-        running.track(read);
+        running.track(index, read);
         var unused = read.whenComplete((answer, failure) ->
                 running.add(failure == null ? answered(running, index, answer) : readFailed(index, failure)));
     }

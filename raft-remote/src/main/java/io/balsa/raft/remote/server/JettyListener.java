@@ -1,12 +1,13 @@
 package io.balsa.raft.remote.server;
 
-import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Router;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.io.EofException;
@@ -31,13 +32,34 @@ public final class JettyListener implements AutoCloseable {
     private static final int HEAP_BYTES_PER_CONNECTION = 128 << 10;
     private static final int POOLED_BYTES = 4 << 20;
 
+    /** For the selector, and for refusals, which do not block. */
+    private static final int SPARE_THREADS = 16;
+
+    /** At the connection limit, connections that are idle for this long make way for new ones. */
+    private static final long CROWDED_IDLE_MILLIS = 1000;
+
     private final Server server;
     private final ServerConnector connector;
 
-    /** Binds and starts serving, or throws {@link UncheckedIOException} and leaves nothing open. */
+    /**
+     * Binds and starts serving, or throws {@link UncheckedIOException} and leaves nothing open.
+     *
+     * @param maxRequests how many requests the router may block in at once; each needs a thread, made on demand
+     */
     public JettyListener(
-            String name, InetSocketAddress address, Optional<SSLContext> tls, Limits limits, Router router) {
-        QueuedThreadPool threads = new QueuedThreadPool(2 * limits.maxConcurrentRequests() + 16, 2);
+            String name, InetSocketAddress address, Optional<SSLContext> tls, int maxRequests, Router router) {
+        this(name, address, tls, maxRequests, router, (int)
+                Math.min(16_384, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION));
+    }
+
+    JettyListener(
+            String name,
+            InetSocketAddress address,
+            Optional<SSLContext> tls,
+            int maxRequests,
+            Router router,
+            int maxConnections) {
+        QueuedThreadPool threads = new QueuedThreadPool(Math.min(maxRequests, maxConnections) + SPARE_THREADS, 2);
         threads.setName(name);
         threads.setStopTimeout(1000);
         server = new Server(threads, null, new ArrayByteBufferPool(0, -1, -1, -1, POOLED_BYTES, POOLED_BYTES));
@@ -55,9 +77,10 @@ public final class JettyListener implements AutoCloseable {
         connector.setPort(address.getPort());
         connector.setAcceptQueueSize(1024);
         server.addConnector(connector);
-        long connections = Math.min(16_384, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION);
-        server.addBean(new NetworkConnectionLimit((int) connections, server));
-        server.setHandler(new Routing(router));
+        NetworkConnectionLimit limit = new NetworkConnectionLimit(maxConnections, server);
+        limit.setEndPointIdleTimeout(CROWDED_IDLE_MILLIS);
+        server.addBean(limit);
+        server.setHandler(new Routing(router, maxConnections - maxConnections / 4));
         try {
             server.start();
         } catch (Exception e) {
@@ -90,15 +113,37 @@ public final class JettyListener implements AutoCloseable {
 
         private final Router router;
 
-        Routing(Router router) {
+        /** Fewer than the connections, so that some are left for health probes and for refusals. */
+        private final Semaphore requests;
+
+        Routing(Router router, int maxRequests) {
             this.router = router;
+            requests = new Semaphore(maxRequests);
+        }
+
+        private void serve(JettyExchange exchange) throws IOException {
+            if (exchange.path().startsWith("/health/")) {
+                router.serve(exchange);
+            } else if (requests.tryAcquire()) {
+                try {
+                    router.serve(exchange);
+                } finally {
+                    requests.release();
+                }
+            } else {
+                new HttpProblem(503, "the endpoint is overloaded: too many connections are in use")
+                        .response()
+                        .with(Router.REFUSED, "true")
+                        .with("Connection", "close")
+                        .sendTo(exchange);
+            }
         }
 
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
             request.addIdleTimeoutListener(timeout -> false); // a handler may wait; stalled reads and writes still fail
             try {
-                router.serve(new JettyExchange(request, response));
+                serve(new JettyExchange(request, response));
                 callback.succeeded();
             } catch (IOException e) {
                 callback.failed(new EofException(e)); // a lost client is not worth a warning

@@ -1,8 +1,11 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.ReadSlots;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -19,17 +22,30 @@ public final class RunningBatch implements AutoCloseable {
 
     private static final int PREPAID_BYTES = 128;
 
+    private record Read(int item, Future<?> future) {
+        boolean isWaiting() {
+            return !future.isDone() && !(future instanceof ReadSlots.Slot<?> slot && slot.hasStarted());
+        }
+    }
+
     private final Semaphore budget;
-    private final Queue<Future<?>> reads = new ConcurrentLinkedQueue<>();
-    private List<Reply> ready;
+    private final Reply directory;
+    private final int items;
+    private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
+    private final BitSet answered = new BitSet();
+    private List<Reply> ready = new ArrayList<>();
     private int unanswered;
     private int reservedBytes;
     private boolean wakeOnAny;
     private boolean closed;
 
-    RunningBatch(int items, Semaphore budget, List<Reply> first) {
+    RunningBatch(Batch batch, Semaphore budget, Reply directory) {
         this.budget = budget;
-        ready = new ArrayList<>(first);
+        this.directory = directory;
+        items = batch.items().size();
+        if (directory.checksum() != batch.directoryChecksum()) {
+            ready.add(directory);
+        }
         unanswered = items;
         reservedBytes = items * ITEM_BYTES;
         if (!budget.tryAcquire(reservedBytes)) {
@@ -49,7 +65,8 @@ public final class RunningBatch implements AutoCloseable {
     }
 
     synchronized void add(Reply reply) {
-        if (!closed) {
+        if (!closed && !answered.get(reply.item())) {
+            answered.set(reply.item());
             ready.add(reply);
             if (--unanswered == 0 || wakeOnAny) {
                 wakeOnAny = false;
@@ -58,16 +75,53 @@ public final class RunningBatch implements AutoCloseable {
         }
     }
 
+    /** Withdraws the reads that have not started. */
     void cancelReads() {
-        for (Future<?> read = reads.poll(); read != null; read = reads.poll()) {
-            if (!read.isDone()) {
-                read.cancel(false);
+        for (Read read : reads) {
+            if (read.isWaiting()) {
+                read.future.cancel(false);
             }
         }
     }
 
-    void track(Future<?> read) {
-        reads.add(read);
+    void track(int item, Future<?> read) {
+        reads.add(new Read(item, read));
+    }
+
+    boolean hasPendingReads() {
+        return reads.stream().anyMatch(read -> !read.future.isDone());
+    }
+
+    Reply directory() {
+        return directory;
+    }
+
+    /**
+     * Ends the wait. Reads that have not started are withdrawn, so that another node can run them. A query that is
+     * running keeps the batch open, because a retry would only run it again; the commands then get their reply now.
+     *
+     * @return whether the batch stays open
+     */
+    boolean expire() {
+        BitSet running = new BitSet();
+        for (Read read : reads) {
+            if (read.isWaiting()) {
+                add(Reply.of(read.item, Reply.Status.UNAVAILABLE, "the query did not start within the attempt timeout"));
+                read.future.cancel(false);
+            } else if (!isAnswered(read.item)) {
+                running.set(read.item);
+            }
+        }
+        for (int item = 0; item < items && !running.isEmpty(); item++) {
+            if (!running.get(item)) {
+                add(Reply.of(item, Reply.Status.UNKNOWN, "no result within the attempt timeout"));
+            }
+        }
+        return !running.isEmpty();
+    }
+
+    private synchronized boolean isAnswered(int item) {
+        return answered.get(item);
     }
 
     /** Waits briefly for all replies, then longer for any. May return early. */
@@ -106,6 +160,6 @@ public final class RunningBatch implements AutoCloseable {
             budget.release(reservedBytes);
             reservedBytes = 0;
         }
-        cancelReads();
+        reads.stream().map(Read::future).filter(read -> !read.isDone()).forEach(read -> read.cancel(false));
     }
 }
