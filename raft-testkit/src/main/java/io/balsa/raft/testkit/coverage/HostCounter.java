@@ -55,45 +55,45 @@ public enum HostCounter {
     /** A leader served a read from its lease. */
     LEASE_READS("lease reads", 500),
     /** A replica continued from its database. */
-    DATABASES_RESUMED("databases resumed", 1),
+    DATABASES_RESUMED("databases resumed", 3_000),
     /** A database was compared with a full replay. */
-    DATABASES_COMPARED("databases compared with a replay", 1),
+    DATABASES_COMPARED("databases compared with a replay", 10_000),
     /** A crash took transactions from a database. */
-    DATABASE_TAILS_LOST("database tails lost", 1),
+    DATABASE_TAILS_LOST("database tails lost", 2_000),
     /** A database was deleted, or rebuilt on request. */
-    DATABASES_DISCARDED("databases deleted or rebuilt", 1),
+    DATABASES_DISCARDED("databases deleted or rebuilt", 40),
     /** A host lost power in a transaction or a restore. */
-    CRASHES_IN_DATABASES("power cuts in a database", 1),
+    CRASHES_IN_DATABASES("power cuts in a database", 30),
     /** A listener was notified of a gain. */
-    LEADERSHIPS_GAINED("leaderships gained", 1),
+    LEADERSHIPS_GAINED("leaderships gained", 10_000),
     /** A listener of a running replica was notified of a loss. */
-    LEADERSHIPS_LOST("leaderships lost", 1),
+    LEADERSHIPS_LOST("leaderships lost", 2_000),
     /** A listener was notified of a loss after its replica had stopped. */
-    LOSSES_AFTER_STOP("leaderships lost by a stopped replica", 1),
+    LOSSES_AFTER_STOP("leaderships lost by a stopped replica", 400),
     /** A listener waited at least half an election timeout for a thread. */
-    LATE_LISTENER_CALLS("late listener calls", 1),
+    LATE_LISTENER_CALLS("late listener calls", 1_000),
     /** A leader was replaced before it had committed its last commands. */
-    COMMANDS_INHERITED("failovers with uncommitted commands", 1),
+    COMMANDS_INHERITED("failovers with uncommitted commands", 150),
     /** A later leader overwrote an activation. */
-    ACTIVATIONS_OVERWRITTEN("activations overwritten", 1),
+    ACTIVATIONS_OVERWRITTEN("activations overwritten", 150),
     /** A stopped host lost a sector of its log. */
-    SECTORS_LOST("log sectors lost", 1),
+    SECTORS_LOST("log sectors lost", 80),
     /** The snapshot of an idle leader got a flipped bit. */
-    SNAPSHOTS_CORRUPTED("idle snapshots corrupted", 1),
+    SNAPSHOTS_CORRUPTED("idle snapshots corrupted", 150),
     /** An idle replica replaced the snapshot that its scrubber found corrupt. */
-    SNAPSHOTS_SCRUBBED("snapshots replaced after scrubbing", 1),
+    SNAPSHOTS_SCRUBBED("snapshots replaced after scrubbing", 30),
     /** A replica received a snapshot that needed a transfer slot. */
-    LARGE_SNAPSHOTS("large snapshots received", 1),
+    LARGE_SNAPSHOTS("large snapshots received", 200),
     /** A host found a link congested, and kept entries in its fair queue. */
-    ENTRIES_HELD_BACK("checks that found a link congested", 1),
+    ENTRIES_HELD_BACK("checks that found a link congested", 50_000),
     /** A group committed promptly while another congested its links. */
-    CONGESTED_WRITES("prompt writes on congested links", 1),
+    CONGESTED_WRITES("prompt writes on congested links", 200),
     /** A host or replica failed while its beats and signals were on their way. */
-    FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 1),
+    FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 150),
     /** It also restarted before they had arrived. */
-    RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 1),
+    RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
     /** A peer was reported gone after it had restarted. */
-    LATE_DEATH_REPORTS("deaths reported after the restart", 1);
+    LATE_DEATH_REPORTS("deaths reported after the restart", 30);
 
     private final String label;
     private final long floor;

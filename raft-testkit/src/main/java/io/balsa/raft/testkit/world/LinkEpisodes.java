@@ -70,7 +70,7 @@ final class LinkEpisodes {
         long lateNanos = draws.logUniform(TIMEOUT / 10, 4 * TIMEOUT);
         cluster.links.hold(host, sendingNanos, lateNanos);
         cluster.pass(sendingNanos);
-        boolean crashes = draws.chance(0.7);
+        boolean crashes = draws.nextBoolean();
         if (crashes) {
             host.crash();
             cluster.hosts.forEach(peer -> reportGoneLate(host, peer));
