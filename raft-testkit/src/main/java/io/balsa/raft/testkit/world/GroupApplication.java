@@ -70,7 +70,7 @@ final class GroupApplication {
             replay.limitSessions(SimulatedGroup.SESSION_LIMITS);
             replayedHistory = group.oracle;
         }
-        if (replay != null) {
+        if (replay != null && group.oracle.equals(replayedHistory)) {
             replay.onApplied(run, index, result);
         }
     }

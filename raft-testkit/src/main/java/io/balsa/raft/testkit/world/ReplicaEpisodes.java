@@ -3,16 +3,12 @@ package io.balsa.raft.testkit.world;
 import static io.balsa.raft.testkit.world.HostCluster.PATIENCE;
 import static io.balsa.raft.testkit.world.HostCluster.TIMEOUT;
 
-import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Episodes that delete and add replicas. */
 final class ReplicaEpisodes {
@@ -36,7 +32,7 @@ final class ReplicaEpisodes {
         group.insist(group.hosts, group::write);
         boolean removed = draws.nextBoolean();
         if (removed) {
-            change(group, members -> !members.contains(host.member.id()), admin -> admin.remove(host.number));
+            group.change(members -> !members.contains(host.member.id()), admin -> admin.remove(host.number));
         }
         delete(group, host);
         if (cluster.finish(
@@ -54,9 +50,7 @@ final class ReplicaEpisodes {
             host.start();
         }
         if (removed) {
-            change(
-                    group,
-                    members -> members.contains(host.member.id()),
+            group.change(members -> members.contains(host.member.id()),
                     admin -> admin.addLearner(host.number, host.member.address()));
             promote(group, host);
         }
@@ -92,9 +86,7 @@ final class ReplicaEpisodes {
         }
         SimulatedHost host = cluster.pick(outside);
         cluster.hosts.forEach(peer -> cluster.links.cut(peer, host));
-        change(
-                group,
-                members -> members.contains(host.member.id()),
+        group.change(members -> members.contains(host.member.id()),
                 admin -> admin.addLearner(host.number, host.member.address()));
         cluster.pass(2 * TIMEOUT);
         if (draws.nextBoolean()) {
@@ -116,19 +108,6 @@ final class ReplicaEpisodes {
     }
 
     private void promote(SimulatedGroup group, SimulatedHost host) {
-        change(group, members -> members.isVoter(host.member.id()), admin -> admin.promote(host.number));
-    }
-
-    /** An attempt with an unknown outcome may have made the change. A write then commits it. */
-    private void change(
-            SimulatedGroup group,
-            Predicate<Membership> isMade,
-            Function<MembershipAdmin, CompletableFuture<?>> request) {
-        group.insist(
-                group.hosts,
-                leader -> isMade.test(leader.node.status().membership())
-                        ? group.write(leader)
-                        : request.apply(leader.node.membership()));
-        cluster.coverage.count(Counter.SIMPLE_CHANGES);
+        group.change(members -> members.isVoter(host.member.id()), admin -> admin.promote(host.number));
     }
 }
