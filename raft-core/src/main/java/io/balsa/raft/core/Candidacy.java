@@ -12,9 +12,13 @@ final class Candidacy {
     private static final int MOST_QUESTIONS = 16; // in an election timeout, by who is in a hurry
     private static final int MOST_DOUBLINGS = 4; // of the pause between them: then it is an election timeout
 
+    private static final int FULL_DISK_WAIT = 2; // election timeouts in which a node with free space can win first
+    private static final int FULL_DISK_BACKOFF = 16; // election timeouts in which the other nodes can try
+
     private final RaftCore core;
     private final RaftLog log;
     private long heardLeaderNanos; // of any term; at first, when it started, as it may have heard one before that
+    private long backoffUntilNanos; // applies only while the disk is full
     private boolean removed;
     private boolean hasTurn; // granted by the host, to start elections
     private boolean awaitsTurn;
@@ -27,6 +31,7 @@ final class Candidacy {
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
+        backoffUntilNanos = core.nowNanos();
         heardLeaderNanos = core.nowNanos();
     }
 
@@ -96,7 +101,20 @@ final class Candidacy {
 
     /** Whether an election could lead to anything. With a full disk it leads to reads, if nobody else can do better. */
     boolean isOpen() {
-        return isFit() && !removed && !isBoundByLease() && (!core.disk().isFull() || isOnlyVoter());
+        return isFit() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
+    }
+
+    /** A node with a full disk campaigns last (ADR 84). */
+    private boolean mayLeadWhileFull() {
+        long waitNanos = FULL_DISK_WAIT * core.settings().electionTimeoutNanos();
+        return isOnlyVoter()
+                || (core.nowNanos() - heardLeaderNanos >= waitNanos && core.nowNanos() - backoffUntilNanos >= 0);
+    }
+
+    /** This node led with a full disk and could not commit, so another one should try. */
+    void backOff() {
+        backoffUntilNanos =
+                core.nowNanos() + FULL_DISK_BACKOFF * core.settings().electionTimeoutNanos();
     }
 
     /**

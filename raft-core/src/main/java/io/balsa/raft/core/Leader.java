@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Takes proposals and reads, replicates, and decides what is committed (section 3.5, 3.6, 6.4). */
 final class Leader extends Role {
 
+    private static final int FULL_DISK_TRIAL = 3; // election timeouts
+
     private final Replicator replicator;
     private final Commitment commitment;
     private final ReadQueue reads;
@@ -32,6 +34,7 @@ final class Leader extends Role {
     private final MembershipChanger changer;
     private final StoreKeeper stores;
     private final Optional<NodeId> self;
+    private final long electedNanos;
     private long heartbeatDeadlineNanos;
     private long quorumDeadlineNanos; // as last computed; within one membership it only moves later
     private long quorumMembershipIndex = -1;
@@ -41,6 +44,7 @@ final class Leader extends Role {
     Leader(RaftCore core) {
         super(core);
         self = Optional.of(core.self());
+        electedNanos = core.nowNanos();
         replicator = new Replicator(core);
         commitment = new Commitment(core);
         reads = new ReadQueue(core);
@@ -106,9 +110,24 @@ final class Leader extends Role {
             // majority
             // of its cluster" (section 6.2).
             core.becomeFollower(null);
+        } else if (isBlockedByFullDisks()) {
+            core.candidacy().backOff();
+            core.becomeFollower(null);
         } else if (core.nowNanos() - heartbeatDeadlineNanos >= 0) {
             heartbeat();
         }
+    }
+
+    /**
+     * Followers with full disks refuse the commands that precede the no-op entry, so this leader may never serve a read. A node
+     * with a shorter log, which a majority already has, can (ADR 84).
+     */
+    private boolean isBlockedByFullDisks() {
+        return core.disk().isFull()
+                && !commitment.hasCommittedInTerm()
+                && !core.candidacy().isOnlyVoter()
+                && core.nowNanos() - electedNanos
+                        >= FULL_DISK_TRIAL * core.settings().electionTimeoutNanos();
     }
 
     /** When a majority will have been silent for an election timeout. Exact only if that is before the next heartbeat. */

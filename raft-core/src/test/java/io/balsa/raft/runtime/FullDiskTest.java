@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("A node whose disk is full")
 class FullDiskTest {
@@ -64,6 +66,49 @@ class FullDiskTest {
 
             assertThat(underWay).isCompleted();
             assertThat(node.recorder.applied).last().asString().endsWith("under way");
+        }
+    }
+
+    @Test
+    @DisplayName("takes a snapshot and compacts its log, also if the first attempt fails")
+    void compacts() {
+        try (SteppedNode node = new SteppedNode(1).start().lead()) {
+            node.recorder.takesSnapshots = true;
+            node.storage.full(true);
+            node.storage.lackRoomFor("begin snapshot");
+            assertThat(node.propose("under way")).isNotDone();
+            node.agents.runAll();
+            assertThat(node.trace).anyMatch(line -> line.startsWith("no room for begin snapshot"));
+
+            node.storage.lackRoomFor("");
+            node.pause(Duration.ofSeconds(1));
+            node.agents.step("log");
+            node.agents.runAll();
+
+            assertThat(node.trace).contains("compact " + node.status().lastIndex());
+        }
+    }
+
+    @Test
+    @DisplayName("writes a backup that equals the export of a stored snapshot")
+    void backsUp(@TempDir Path directory) {
+        try (SteppedNode node = new SteppedNode(1).start().lead()) {
+            node.recorder.takesSnapshots = true;
+            CompletableFuture<?> written = node.propose("x");
+            node.agents.runAll();
+            long index = node.status().appliedIndex();
+            node.storage.lackRoomFor("begin snapshot");
+
+            CompletableFuture<?> direct = node.node.snapshots().backup(index, directory.resolve("direct"));
+            node.agents.runAll();
+            assertThat(node.node.snapshots().latest()).isEmpty();
+            node.storage.lackRoomFor("");
+            CompletableFuture<?> stored = node.node.snapshots().backup(index, directory.resolve("stored"));
+            node.agents.runAll();
+
+            assertThat(CompletableFuture.allOf(written, direct, stored)).isCompleted();
+            assertThat(node.node.snapshots().latest()).isPresent();
+            assertThat(directory.resolve("direct")).hasSameBinaryContentAs(directory.resolve("stored"));
         }
     }
 }

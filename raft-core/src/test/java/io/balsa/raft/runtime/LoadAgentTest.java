@@ -9,8 +9,11 @@ import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
@@ -82,7 +85,7 @@ class LoadAgentTest {
     }
 
     @Test
-    @DisplayName("stops a leader whose entries cannot be read")
+    @DisplayName("stops a leader that cannot read uncommitted entries")
     void damage() {
         leader.storage.fail("read");
 
@@ -90,5 +93,27 @@ class LoadAgentTest {
 
         assertThat(failureOf(leader.node.terminated())).isInstanceOf(StorageException.class);
         assertThat(proposals).allSatisfy(proposal -> assertThat(proposal).isCompletedExceptionally());
+    }
+
+    @Test
+    @DisplayName("has a snapshot sent in place of applied entries that cannot be read")
+    void replacesUnreadableEntries() {
+        leader.recorder.takesSnapshots = true;
+        leader.agents.runAll();
+        leader.receive(new AppendEntriesAccepted(1, TWO, ONE, 21));
+        leader.receive(new AppendEntriesAccepted(1, THREE, ONE, 21));
+        leader.storage.fail("read");
+        NodeId lagging = NodeId.of(4);
+
+        leader.receive(new AppendEntriesAccepted(1, lagging, ONE, 1));
+        for (int round = 1; round <= 3; round++) {
+            leader.advance(Duration.ofMillis(100));
+            leader.receive(new HeartbeatReply(1, lagging, ONE, round));
+        }
+
+        assertThat(leader.node.terminated()).isNotDone();
+        assertThat(leader.transport.takeSent())
+                .anyMatch(message ->
+                        message instanceof InstallSnapshot chunk && chunk.to().equals(lagging));
     }
 }

@@ -149,7 +149,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("asks for no votes until there is room, and takes no leadership that it is offered; but it votes")
+    @DisplayName("lets others campaign first, and takes no leadership that it is offered; but it votes")
     void doesNotAsk() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
@@ -158,7 +158,7 @@ class FullDiskTest {
         fills(server);
 
         server.receives(new TimeoutNow(1, ONE, TWO));
-        server.waits(10 * ELECTION_TIMEOUT);
+        server.waits(2 * ELECTION_TIMEOUT - 1);
         assertThat(server.takeSent()).isEmpty();
         server.receives(new RequestVote(2, THREE, TWO, at(1, 1)));
         server.persists();
@@ -182,5 +182,36 @@ class FullDiskTest {
         server.persists();
 
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
+    @DisplayName("campaigns if no other server takes over")
+    void campaignsLast() {
+        TestServer server = Setup.cluster(3).server(2);
+        fills(server);
+
+        server.waits(4 * ELECTION_TIMEOUT);
+
+        assertThat(server.takeSent(PreVote.class)).isNotEmpty();
+    }
+
+    @Test
+    @DisplayName("steps down if it cannot commit in its term, and lets others try")
+    void givesWay() {
+        TestServer leader = Setup.cluster(3).leader(1);
+        leader.persists();
+        fills(leader);
+
+        for (long waited = 0; waited < 3 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
+            assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
+            heard(leader, 2, 1, 0);
+            leader.waits(HEARTBEAT);
+        }
+        leader.waits(15 * ELECTION_TIMEOUT);
+
+        assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
+        assertThat(leader.takeSent(PreVote.class)).isEmpty();
+        leader.waits(3 * ELECTION_TIMEOUT);
+        assertThat(leader.takeSent(PreVote.class)).isNotEmpty();
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory disk on which a crash can lose, tear and reorder unsynced writes. It also simulates I/O errors and power
- * loss through {@link Faults}, a full disk, and bit rot. Not thread-safe.
+ * loss through {@link Faults}, a full disk, bit rot and bad blocks. Not thread-safe.
  *
  * <p>It starts as an existing, empty directory. Unlike a real disk it ignores thread interrupts and limits a file to 2
  * GiB.
@@ -245,6 +245,21 @@ public final class SimulatedDisk implements Disk {
         return rot(draws, true);
     }
 
+    /**
+     * Makes the 4 KiB block with this byte unreadable. A write to only part of the block fails too, because the page cache must
+     * read it first. Overwriting the whole block or truncating it away repairs the file.
+     *
+     * @throws IOException if the file is missing
+     * @throws IllegalArgumentException if the file has no such byte
+     */
+    public void breakBlock(String file, long offset) throws IOException {
+        SimulatedFile found = require(file);
+        if (offset < 0 || offset >= found.size()) {
+            throw new IllegalArgumentException(file + " has no byte " + offset);
+        }
+        found.badBlocks().add(offset);
+    }
+
     private Optional<Rot> rot(Draws draws, boolean onlyWritten) {
         List<Map.Entry<String, SimulatedFile>> files = new ArrayList<>(durableNames.entrySet());
         files.removeIf(file -> file.getValue().rottable(onlyWritten) == 0);
@@ -328,6 +343,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     void cut(SimulatedFile file, int size) {
+        file.badBlocks().cut(size);
         change(DiskChange.cut(changes++, file, size));
     }
 

@@ -12,9 +12,14 @@ final class SimulatedFile {
     private final List<DiskChange> pending = new ArrayList<>(); // seen and not durable, in order
     private int writtenEnd; // up to where something durable was written, not only allocated
     private boolean forgetful;
+    private final SimulatedBadBlocks badBlocks = new SimulatedBadBlocks();
 
     int size() {
         return seen.size();
+    }
+
+    SimulatedBadBlocks badBlocks() {
+        return badBlocks;
     }
 
     Contents durable() {
@@ -64,6 +69,7 @@ final class SimulatedFile {
             reach(change, 0, change.length());
         }
         pending.clear();
+        badBlocks.onSync();
     }
 
     /** A sync has failed: what was not durable will never be, though it can be read as long as the system runs. */
@@ -76,6 +82,7 @@ final class SimulatedFile {
     void revert() {
         pending.clear();
         forgetful = false;
+        badBlocks.onCrash();
         seen.copyFrom(durable);
     }
 

@@ -49,8 +49,11 @@ final class SimulatedHandle implements DiskFile {
         requireOffset(position);
         requireLife();
         disk.before(Operation.READ, name, part -> {});
+        int most = disk.atMost(Operation.READ, name, into.remaining());
         return file.read(
-                into, (int) Math.min(position, Integer.MAX_VALUE), disk.atMost(Operation.READ, name, into.remaining()));
+                into,
+                (int) Math.min(position, Integer.MAX_VALUE),
+                position < file.size() ? file.badBlocks().readable(position, most) : most);
     }
 
     @Override
@@ -58,6 +61,7 @@ final class SimulatedHandle implements DiskFile {
         requireOffset(position);
         requireLife();
         disk.before(Operation.WRITE, name, part -> write(from, position, (int) (part * from.remaining())));
+        file.badBlocks().overwrite(position, from.remaining(), file.size());
         return write(from, position, disk.atMost(Operation.WRITE, name, from.remaining()));
     }
 

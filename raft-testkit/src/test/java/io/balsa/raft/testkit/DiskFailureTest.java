@@ -37,6 +37,12 @@ class DiskFailureTest {
                 assertThat(failure).isNull();
                 break;
             }
+            if (failure == null) { // a file's read is the only operation that is repeated
+                assertThat(faults.hitOperation()).isEqualTo("READ");
+                disk.crash(Crash.LOSE_ALL, new Draws(operation));
+                assertThat(story.isWhole(StorageStory.find(disk))).isTrue();
+                continue;
+            }
             String file = faults.hitFile();
             assertThat(failure)
                     .as("operation %d, %s", operation, faults.hit())
@@ -62,7 +68,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("when entries are read: says so, and goes on")
+    @DisplayName("once when entries are read: reads them again, and goes on")
     void failedRead() {
         FailAt faults = FailAt.error();
         SimulatedDisk disk = new SimulatedDisk("disk", faults);
@@ -72,9 +78,8 @@ class DiskFailureTest {
         storage.sync();
 
         faults.after(0);
-        assertThatThrownBy(() -> storage.read(1, 1, 100))
-                .isInstanceOf(StorageException.class)
-                .hasMessage("the log in disk cannot be read: log-0000000000000000.seg: Input/output error");
+        assertThat(storage.read(1, 1, 100)).hasSize(1);
+        assertThat(faults.hit()).isNotEmpty();
 
         assertThat(StorageStory.entries(storage, 1)).hasSize(1);
         storage.append(StorageStory.run(2, 1, new byte[10]));

@@ -261,7 +261,9 @@ final class AdminCall {
         if (cause instanceof NotLeaderException notLeader) {
             String query = request.exchange().rawQuery();
             String target = request.path() + (query.isEmpty() ? "" : "?" + query);
-            return ClusterIdentity.mark(addresses.toLeader(node.identity().node(), notLeader, target), node);
+            // Behind a load balancer, only a new connection gets the caller another node.
+            return ClusterIdentity.mark(addresses.toLeader(node.identity().node(), notLeader, target), node)
+                    .with("Connection", "close");
         }
         if (cause instanceof RaftException failure && failure.outcome() == Outcome.NOT_APPLIED) {
             return Response.error(503, String.valueOf(failure.getMessage()));

@@ -53,13 +53,14 @@ record CatalogImage(
         }
     }
 
-    /** One of the two files; a missing one is empty. */
+    /** One of the two files; one that is missing or has a read error is empty. */
     record Copy(String name, ByteBuffer bytes, long storeId) {
 
         static Copy read(Disk disk, String name, long storeId) throws IOException {
             try (DiskFile file = disk.open(name)) {
-                return new Copy(
-                        name, file.readAll(ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES)), 0), storeId);
+                BadBlocks bad = new BadBlocks();
+                ByteBuffer bytes = bad.readAll(file, ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES)), 0);
+                return new Copy(name, bad.isEmpty() ? bytes : ByteBuffer.allocate(0), storeId);
             }
         }
 

@@ -22,6 +22,9 @@ final class FileNames {
     /** What keeps some room free, see {@link Reserve}. */
     static final String RESERVE = "reserve" + NEW;
 
+    /** The {@link Reserve} for leaders' first entries; a start keeps it. */
+    static final String ELECTION_RESERVE = "election-reserve";
+
     /** What the name of a snapshot ends in as long as it is being received; unlike other such files, it is kept. */
     static final String PART = ".part";
 

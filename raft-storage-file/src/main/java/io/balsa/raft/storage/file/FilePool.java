@@ -58,7 +58,7 @@ final class FilePool {
 
     /** Reads the block at this offset and returns whether it is intact. */
     static boolean readBlock(DiskFile file, FileManifest.Entry entry, long offset, ByteBuffer into) throws IOException {
-        return entry.matches(offset, file.readAll(into.clear().limit(entry.blockBytesAt(offset)), offset));
+        return entry.matches(offset, BadBlocks.read(file, into.clear().limit(entry.blockBytesAt(offset)), offset));
     }
 
     /** Gives a complete, synced file its content name, replacing any other copy. */

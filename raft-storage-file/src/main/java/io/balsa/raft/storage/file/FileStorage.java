@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A crash may lose, tear or reorder unsynced writes; recovery truncates that tail. Corruption of synced data is
  * detected and reported as a {@link CorruptionException}, with one exception: after an unclean shutdown, corruption
- * confined to the last synced batch looks like a torn write. A corrupt log or snapshot is
- * {@linkplain Builder#repairFromPeers repaired from peers}.
+ * confined to the last synced batch looks like a torn write. A block that cannot be read counts as corrupt. A corrupt log or
+ * snapshot is {@linkplain Builder#repairFromPeers repaired from peers}.
  *
  * <p><b>Threads.</b> See {@link Storage}. Several threads may call {@link #read}.
  *
@@ -141,7 +141,7 @@ public final class FileStorage implements Storage {
      * {@inheritDoc}
      *
      * <p>True while a reserve file exists (4 MiB, or one segment if that is smaller). The first call creates it. When
-     * the disk fills, the reserve is released for writes in progress, and later calls try to recreate it.
+     * the disk fills, the reserve is released for writes in progress and snapshots, and later calls try to recreate it.
      */
     @Override
     public boolean hasRoom() {

@@ -11,6 +11,7 @@ import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -178,7 +179,15 @@ final class GroupStorage implements Storage, Snapshots.Owner {
 
     private Snapshots writableSnapshots() {
         Snapshots snapshots = requireOpen().snapshots;
-        store.parts.latch().run("create a snapshot directory", () -> store.directories.create(id));
+        while (!store.directories.exists(id)) {
+            try {
+                store.parts.latch().run("create a snapshot directory", () -> store.directories.create(id));
+            } catch (StorageFullException e) {
+                if (!freeSpace()) {
+                    throw e;
+                }
+            }
+        }
         store.withSnapshots.add(id);
         return snapshots;
     }
@@ -265,8 +274,8 @@ final class GroupStorage implements Storage, Snapshots.Owner {
     }
 
     @Override
-    public void freeSpace() {
-        store.writer.releaseSpare();
+    public boolean freeSpace() {
+        return store.writer.lendSpace();
     }
 
     @Override

@@ -41,13 +41,15 @@ final class HardStateFile implements Closeable {
     private final DiskFile file;
     private final NodeIdentity identity;
     private final boolean slotLost;
+    private final BadBlocks badBlocks;
     private long logSynced;
     private Slot newest;
 
     private record Slot(int place, long version, HardState state, long logSynced) {}
 
-    private HardStateFile(DiskFile file, NodeIdentity identity, List<Slot> slots) {
+    private HardStateFile(DiskFile file, NodeIdentity identity, List<Slot> slots, BadBlocks badBlocks) {
         this.file = file;
+        this.badBlocks = badBlocks;
         this.identity = identity;
         this.newest = slots.stream().max(BY_AGE).orElseThrow();
         this.slotLost = slots.size() < 2;
@@ -70,9 +72,10 @@ final class HardStateFile implements Closeable {
         boolean opened = false;
         try {
             List<Slot> slots = new ArrayList<>();
+            BadBlocks bad = new BadBlocks();
             for (int place = 0; place < 2; place++) {
                 long at = (long) place * SLOT_DISTANCE;
-                decode(place, file.readAll(ByteBuffer.allocate(SLOT_BYTES), at), identity)
+                decode(place, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
                         .ifPresent(slots::add);
             }
             if (slots.isEmpty()) {
@@ -80,7 +83,7 @@ final class HardStateFile implements Closeable {
                         disk.toString(), FileNames.HARD_STATE, 0, 0, "both term and vote slots are corrupt");
             }
             opened = true;
-            return new HardStateFile(file, identity, slots);
+            return new HardStateFile(file, identity, slots, bad);
         } finally {
             if (!opened) {
                 file.close();
@@ -143,8 +146,16 @@ final class HardStateFile implements Closeable {
     }
 
     private void write(Slot slot) throws IOException {
-        file.writeAll(encode(slot, identity), (long) slot.place * SLOT_DISTANCE);
+        file.writeAll(bytesOf(slot), (long) slot.place * SLOT_DISTANCE);
         file.force();
+    }
+
+    /** Only a write of the whole block repairs a bad one. */
+    private ByteBuffer bytesOf(Slot slot) {
+        ByteBuffer bytes = encode(slot, identity);
+        return badBlocks.isEmpty()
+                ? bytes
+                : ByteBuffer.allocate(SLOT_DISTANCE).put(bytes).clear();
     }
 
     private static ByteBuffer encode(Slot slot, NodeIdentity identity) {

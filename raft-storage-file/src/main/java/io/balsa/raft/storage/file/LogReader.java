@@ -98,7 +98,7 @@ final class LogReader implements Closeable {
         }
         try {
             ByteBuffer record = ByteBuffer.allocate(RecordHeader.BYTES + piece.length());
-            return fileAt(base).readAll(record, piece.offset() - base);
+            return BadBlocks.read(fileAt(base), record, piece.offset() - base);
         } catch (IOException e) {
             DiskFile broken = openFiles.remove(base);
             if (broken != null) {

@@ -37,6 +37,7 @@ final class LogRecovery {
     private long runs;
     private int runsBehind;
     private boolean closed;
+    private boolean unreadableEnd; // the record at the end may have been acknowledged, so it is no torn write
 
     /** A recovery of this store's log, which the hard state says was durable up to {@code synced}. */
     LogRecovery(Disk disk, NodeIdentity identity, long synced) {
@@ -109,6 +110,7 @@ final class LogRecovery {
     private void walk(SegmentHeader segment, long from, LostTail tail) throws IOException {
         try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
             scan.walkFrom(from, tail);
+            tail.mayReach(scan.endOfUnreadable());
         }
     }
 
@@ -188,10 +190,12 @@ final class LogRecovery {
             while (true) {
                 Optional<RecordHeader> header = scan.headerAt(end).filter(sound -> sound.chain() == chain);
                 if (header.isEmpty()) {
+                    unreadableEnd = scan.isUnreadable(end, RecordHeader.BYTES);
                     return false;
                 }
                 int chainValue = scan.chainValueAt(end);
                 if (!replayBody(scan, header.get())) {
+                    unreadableEnd = scan.isUnreadable(end, header.get().recordBytes());
                     return false;
                 }
                 observe(header.get());
@@ -246,6 +250,9 @@ final class LogRecovery {
 
     private void requireNothingLost(SegmentHeader active, List<SegmentHeader> unused) {
         String file = FileNames.segment(active.base());
+        if (unreadableEnd) {
+            throw damaged(file, end - active.base(), "the log record is unreadable");
+        }
         if (synced > end) {
             throw damaged(
                     file,

@@ -88,9 +88,15 @@ final class LogRepair {
         int blockBytes = (int) Math.max(0, Math.min(BLOCK_BYTES, size - from));
         ByteBuffer block = ByteBuffer.allocate(blockBytes);
         ByteBuffer zeros = ByteBuffer.allocate(blockBytes);
+        BadBlocks bad = new BadBlocks();
         for (long at = from; at < size; at += blockBytes) {
             int length = (int) Math.min(blockBytes, size - at);
-            ByteBuffer found = file.readAll(block.clear().limit(length), at);
+            ByteBuffer found = bad.readAll(file, block.clear().limit(length), at);
+            if (!bad.isEmpty()) { // a write to part of a bad block would fail
+                cutBytes = size - from;
+                file.truncate(from);
+                break;
+            }
             zeros.clear().limit(found.limit());
             if (!found.equals(zeros)) {
                 cutBytes = at + lengthOf(found) - from;

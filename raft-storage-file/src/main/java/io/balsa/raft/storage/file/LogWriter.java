@@ -24,6 +24,7 @@ final class LogWriter implements Closeable {
     private final SpareSegments spares;
     private final ByteBuffer staging;
     private final Reserve reserve;
+    private final Reserve forElections;
     private final Preallocation preallocation;
     private final HeaderChecksum checksum;
     private final ByteBuffer headerBytes = ByteBuffer.allocate(RecordHeader.BYTES);
@@ -47,7 +48,8 @@ final class LogWriter implements Closeable {
         this.segments = segments;
         this.spares = segments.spares();
         this.staging = ByteBuffer.allocateDirect((int) Math.min(STAGING_BYTES, segmentBytes));
-        this.reserve = new Reserve(disk, Preallocation.reserve(segmentBytes));
+        this.reserve = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
+        this.forElections = Reserve.forElections(disk, Preallocation.electionReserve(segmentBytes));
         this.preallocation = new Preallocation(segmentBytes);
         this.checksum = new HeaderChecksum(identity.storeId());
         this.base = log.active().base();
@@ -75,11 +77,20 @@ final class LogWriter implements Closeable {
 
     /** Whether the reserve is there, or can be made: room for what is under way, should there be no other. */
     boolean hasRoom() throws IOException {
-        boolean room = reserve.make();
+        boolean room = makeReserves();
         while (!room && spares.giveUp()) {
-            room = reserve.make();
+            room = makeReserves();
         }
         return room;
+    }
+
+    private boolean makeReserves() throws IOException {
+        return forElections.make() && reserve.make();
+    }
+
+    /** Releases some space for a snapshot, and returns whether there was any. For any thread. */
+    boolean lendSpace() throws IOException {
+        return spares.giveUp() || reserve.lend();
     }
 
     /**
@@ -89,11 +100,15 @@ final class LogWriter implements Closeable {
      * @throws NoRoomException if there is no place; the log is as before
      */
     void append(EntryRun run, long hardStateVersion) throws IOException {
-        boolean begun = position() > SegmentHeader.BYTES;
-        if (begun && position() + RecordHeader.recordBytes(run.sizeBytes()) > segmentBytes) {
-            continueInNextSegment(last, hardStateVersion);
+        try {
+            allocate(run, hardStateVersion);
+        } catch (NoRoomException e) {
+            if (!Preallocation.mayUseElectionReserve(run)) {
+                throw e;
+            }
+            forElections.grow(file, position() + RecordHeader.recordBytes(run.sizeBytes()) + RecordHeader.BYTES);
+            allocated = file.size();
         }
-        makeRoom(RecordHeader.recordBytes(run.sizeBytes()));
         long offset = end();
         index.addStaged(run, offset);
         RecordHeader header = new RecordHeader(
@@ -105,6 +120,14 @@ final class LogWriter implements Closeable {
         if (!staging.hasRemaining() || run.sizeBytes() >= staging.capacity()) {
             flush();
         }
+    }
+
+    private void allocate(EntryRun run, long hardStateVersion) throws IOException {
+        boolean begun = position() > SegmentHeader.BYTES;
+        if (begun && position() + RecordHeader.recordBytes(run.sizeBytes()) > segmentBytes) {
+            continueInNextSegment(last, hardStateVersion);
+        }
+        makeRoom(RecordHeader.recordBytes(run.sizeBytes()));
     }
 
     /** Makes all records durable. */

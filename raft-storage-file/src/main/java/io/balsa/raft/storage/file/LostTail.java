@@ -34,6 +34,11 @@ final class LostTail implements SegmentScan.Visitor {
         }
     }
 
+    /** Bytes before this global offset are unreadable, so they may have held durable records. */
+    void mayReach(long offset) {
+        synced = Math.max(synced, offset);
+    }
+
     /** The last entry that the log had; empty if nobody can tell. */
     Optional<LogPosition> last() {
         return knownUpTo >= synced ? last : Optional.empty();

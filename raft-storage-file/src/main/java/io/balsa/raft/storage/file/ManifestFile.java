@@ -29,7 +29,7 @@ final class ManifestFile {
             return Optional.empty();
         }
         int size = (int) Math.min(MAX_BYTES, file.size());
-        ByteBuffer bytes = file.readAll(ByteBuffer.allocate(size), header.bytes());
+        ByteBuffer bytes = BadBlocks.read(file, ByteBuffer.allocate(size), header.bytes());
         try {
             return Optional.of(FileManifest.read(new ByteArrayInputStream(bytes.array(), 0, bytes.limit())))
                     .filter(manifest -> manifest.describe(header.info()).equals(header.info()));

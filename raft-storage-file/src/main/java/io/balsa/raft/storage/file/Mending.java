@@ -222,7 +222,7 @@ final class Mending {
                 long size = from.size();
                 for (long at = 0; at < size; at += COPY_BYTES) {
                     int length = (int) Math.min(COPY_BYTES, size - at);
-                    to.writeAll(from.readAll(ByteBuffer.allocate(length), at), at);
+                    to.writeAll(BadBlocks.read(from, ByteBuffer.allocate(length), at), at);
                 }
                 to.force();
             }

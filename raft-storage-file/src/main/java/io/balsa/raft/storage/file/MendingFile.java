@@ -53,7 +53,7 @@ record MendingFile(LogPosition promised, Phase phase) {
             return Optional.empty();
         }
         try (DiskFile file = disk.open(FileNames.MENDING)) {
-            ByteBuffer block = file.readAll(ByteBuffer.allocate(BYTES), 0);
+            ByteBuffer block = BadBlocks.read(file, ByteBuffer.allocate(BYTES), 0);
             return Optional.of(
                     decode(block, identity).orElse(new MendingFile(anythingOf(currentTerm), Phase.TRUNCATING)));
         }

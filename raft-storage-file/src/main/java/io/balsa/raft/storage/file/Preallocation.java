@@ -1,5 +1,8 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+
 /**
  * How far a segment is zero-filled ahead of the records (ADR 73). Zeros always precede a record, so that a full disk refuses it
  * whole. Those beyond the batch reach the disk, which speeds up later syncs but writes everything twice, so they pay only while
@@ -32,6 +35,16 @@ final class Preallocation {
     /** The space held back for writes in flight when the disk fills. */
     static long reserve(long segmentBytes) {
         return Math.min(RESERVE_BYTES, segmentBytes);
+    }
+
+    /** The space held back for the entries that {@linkplain #mayUseElectionReserve may use it}, of one group. */
+    static long electionReserve(long segmentBytes) {
+        return reserve(segmentBytes) / 16;
+    }
+
+    /** Whether a node accepts such entries although its disk is full. A new leader must commit one before it serves reads. */
+    static boolean mayUseElectionReserve(EntryRun run) {
+        return run.kind() == EntryKind.NO_OP || run.kind() == EntryKind.MEMBERSHIP;
     }
 
     /** Whether a file is worth reusing. One that grew with its records ends short by less than the record that did not fit. */

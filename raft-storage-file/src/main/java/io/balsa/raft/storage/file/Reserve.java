@@ -2,63 +2,104 @@ package io.balsa.raft.storage.file;
 
 import java.io.IOException;
 
-/**
- * Room that is kept for when there is no other: a file of zeros. As long as it is there, so much can still be written; it is
- * given up for what is under way when the disk becomes full, so that this need not be broken off, and made again as soon as
- * there is room. Means nothing to recovery, which deletes it. For one thread.
- */
+/** A file of zeros that holds disk space for when there is no other (ADR 84). Its contents mean nothing to recovery. Thread-safe. */
 final class Reserve {
+
+    private static final long ABSENT = -1;
+    private static final long SNAPSHOT_STEP_BYTES = 1024 * 1024;
 
     private final Disk disk;
     private final String name;
     private final long bytes;
-    private boolean there;
+    private long held = ABSENT;
 
-    /** Not there yet. */
-    Reserve(Disk disk, long bytes) {
-        this(disk, FileNames.RESERVE, bytes);
-    }
-
+    /** A reserve that does not exist yet. */
     Reserve(Disk disk, String name, long bytes) {
         this.name = name;
         this.disk = disk;
         this.bytes = bytes;
     }
 
+    /** The reserve for leaders' first entries. It outlives a close, because another program may take any space that is released. */
+    static Reserve forElections(Disk disk, long bytes) throws IOException {
+        Reserve reserve = new Reserve(disk, FileNames.ELECTION_RESERVE, bytes);
+        if (disk.list().contains(reserve.name)) {
+            try (DiskFile file = disk.open(reserve.name)) {
+                reserve.held = file.size();
+            }
+        }
+        return reserve;
+    }
+
     /**
-     * Makes it, unless it is there.
+     * Brings it to its full size.
      *
-     * @return false if there is no room for it
-     * @throws IOException if something else is wrong
+     * @return false if there is no space for that; it keeps what it had
      */
-    boolean make() throws IOException {
-        if (there) {
+    synchronized boolean make() throws IOException {
+        long before = held;
+        if (before >= bytes) {
             return true;
         }
-        try (DiskFile file = disk.create(name)) {
-            there = true;
+        try (DiskFile file = before == ABSENT ? disk.create(name) : disk.open(name)) {
+            held = bytes;
             file.preallocate(bytes);
             return true;
         } catch (IOException e) {
             if (!disk.isFull(e)) {
                 throw e;
             }
-            giveUp();
+            shrinkTo(before);
             return false;
         }
     }
 
+    /** Deletes it, and returns whether it existed. */
+    synchronized boolean giveUp() throws IOException {
+        return shrinkTo(0);
+    }
+
+    /** Releases a part for a snapshot, and returns whether anything was left. */
+    synchronized boolean lend() throws IOException {
+        return shrinkTo(held - SNAPSHOT_STEP_BYTES);
+    }
+
     /**
-     * Deletes it.
+     * Grows a segment to exactly this size, releasing as much at a time as it needs, because another program may take the rest.
      *
-     * @return whether there was one
+     * @throws NoRoomException if the reserve is used up; the segment has its former size
      */
-    boolean giveUp() throws IOException {
-        boolean was = there;
-        if (was) {
-            there = false;
-            disk.delete(name);
+    synchronized void grow(DiskFile segment, long size) throws IOException {
+        long before = segment.size();
+        while (size > before) {
+            try {
+                segment.preallocate(size);
+                return;
+            } catch (IOException e) {
+                if (!disk.isFull(e)) {
+                    throw e;
+                }
+                if (!shrinkTo(held - (size - before))) {
+                    segment.truncate(before);
+                    throw new NoRoomException(e);
+                }
+            }
         }
-        return was;
+    }
+
+    private boolean shrinkTo(long size) throws IOException {
+        if (held == ABSENT) {
+            return false;
+        }
+        if (size <= 0) {
+            held = ABSENT;
+            disk.delete(name);
+        } else {
+            held = size;
+            try (DiskFile file = disk.open(name)) {
+                file.truncate(size);
+            }
+        }
+        return true;
     }
 }

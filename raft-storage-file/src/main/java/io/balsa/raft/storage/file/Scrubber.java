@@ -169,6 +169,7 @@ final class Scrubber implements Closeable {
 
     private void damaged(String file, long offset, String problem) {
         if (log.hasSegment(base)) {
+            log.onCorruptSegment(file);
             found = Optional.of(new Found(
                     new CorruptionException(disk.toString(), file, offset, 0, problem), base, Optional.empty()));
         }

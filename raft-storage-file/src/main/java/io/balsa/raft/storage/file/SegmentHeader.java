@@ -47,7 +47,7 @@ record SegmentHeader(NodeIdentity identity, long base, LogPosition before, int c
     /** The header that the file of this name begins with, unless it is damaged or of another format. */
     static Optional<SegmentHeader> read(Disk disk, String name) throws IOException {
         try (DiskFile file = disk.open(name)) {
-            return decode(file.readAll(ByteBuffer.allocate(BYTES), 0));
+            return decode(BadBlocks.read(file, ByteBuffer.allocate(BYTES), 0));
         }
     }
 

@@ -20,6 +20,7 @@ final class SegmentScan implements Closeable {
     private final SegmentHeader segment;
     private final long size;
     private final Memory memory;
+    private final BadBlocks badBlocks = new BadBlocks();
     private ByteBuffer window = NOTHING;
     private long windowAt;
 
@@ -76,6 +77,16 @@ final class SegmentScan implements Closeable {
         return RecordHeader.decode(bytes, 0, offset, segment.identity().storeId());
     }
 
+    /** Whether a read error has hit these bytes, which were asked for before. */
+    boolean isUnreadable(long offset, long length) {
+        return badBlocks.overlaps(positionOf(offset), length);
+    }
+
+    /** The global offset after the last bad block that was found; 0 if there is none. */
+    long endOfUnreadable() {
+        return badBlocks.isEmpty() ? 0 : segment.base() + badBlocks.end();
+    }
+
     /** The chain value of the record at this global offset, which has a sound header. */
     int chainValueAt(long offset) throws IOException {
         return RecordHeader.chainValueOf(bytes(positionOf(offset), RecordHeader.BYTES));
@@ -94,7 +105,7 @@ final class SegmentScan implements Closeable {
             last[0] = Math.max(last[0], header.offset() + header.recordBytes());
             found.accept(header);
         });
-        return segment.reused() ? last[0] : endOfBytes;
+        return Math.max(segment.reused() ? last[0] : endOfBytes, endOfUnreadable());
     }
 
     /** The run in the record with this header, if it is whole; good until the next call. */
@@ -181,7 +192,7 @@ final class SegmentScan implements Closeable {
     private ByteBuffer bytes(long position, int length) throws IOException {
         int wanted = (int) Math.max(0, Math.min(length, size - position));
         if (position < windowAt || position + wanted > windowAt + window.limit()) {
-            window = file.readAll(memory.take(wanted, Math.max(0, size - position)), position);
+            window = badBlocks.readAll(file, memory.take(wanted, Math.max(0, size - position)), position);
             windowAt = position;
         }
         int start = (int) (position - windowAt);

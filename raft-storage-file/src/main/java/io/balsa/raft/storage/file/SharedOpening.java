@@ -186,6 +186,11 @@ final class SharedOpening {
                     file.writeAll(ByteBuffer.allocate(WalHeader.BYTES), WalMark.positionOf(offset));
                 }
             }
+            if (replay.hasBadBlockAfterEnd()) { // a later append to part of it would fail
+                long size = file.size();
+                file.truncate(end.position() + WalHeader.BYTES);
+                file.preallocate(size);
+            }
             file.force();
         }
         for (int unused : SharedNames.segments(files).tailSet(end.segment(), false)) {
@@ -199,8 +204,10 @@ final class SharedOpening {
     private void rewrite(String name, long from, long to) throws IOException {
         try (DiskFile file = disk.open(name)) {
             long end = Math.min(to, file.size());
+            BadBlocks bad = new BadBlocks();
             for (long at = from; at < end; at += COPY_BYTES) {
-                file.writeAll(file.readAll(ByteBuffer.allocate((int) Math.min(COPY_BYTES, end - at)), at), at);
+                int length = (int) Math.min(COPY_BYTES, end - at);
+                bad.writeReadable(file, bad.readAll(file, ByteBuffer.allocate(length), at), at);
             }
             file.force();
         }

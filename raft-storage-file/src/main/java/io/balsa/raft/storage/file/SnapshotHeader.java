@@ -67,7 +67,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
 
     /** The header that this file begins with, unless it is damaged or of another format. */
     static Optional<SnapshotHeader> read(DiskFile file) throws IOException {
-        ByteBuffer first = file.readAll(ByteBuffer.allocate(UNIT_BYTES), 0);
+        ByteBuffer first = BadBlocks.read(file, ByteBuffer.allocate(UNIT_BYTES), 0);
         int membershipBytes = first.limit() < UNIT_BYTES ? -1 : first.getInt(MEMBERSHIP_LENGTH_AT);
         if (membershipBytes < 0 || membershipBytes > MAX_MEMBERSHIP_BYTES) {
             return Optional.empty();
@@ -76,7 +76,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
         if (length == UNIT_BYTES) {
             return decode(first);
         }
-        return length > file.size() ? Optional.empty() : decode(file.readAll(ByteBuffer.allocate(length), 0));
+        return length > file.size() ? Optional.empty() : decode(BadBlocks.read(file, ByteBuffer.allocate(length), 0));
     }
 
     private static Optional<SnapshotHeader> decode(ByteBuffer block) {

@@ -52,7 +52,7 @@ final class SnapshotReader extends StoredSnapshot {
         if (held != number) {
             held = NONE;
             long position = SnapshotBlock.positionOf(number, headerBytes);
-            file.readAll(block.clear().limit(SnapshotBlock.HEAD_BYTES + length), position);
+            BadBlocks.read(file, block.clear().limit(SnapshotBlock.HEAD_BYTES + length), position);
             if (!SnapshotBlock.isSound(header, number, block, length)) {
                 throw damaged(disk, name, position, "block " + number + " of the snapshot is corrupt");
             }

@@ -87,7 +87,7 @@ final class SnapshotWriter implements DraftWriter {
     private void takeWholeBlocks() throws IOException {
         boolean whole = true;
         while (whole && header.payloadBytes(blocks) == SnapshotBlock.PAYLOAD_BYTES) {
-            ByteBuffer found = file.readAll(ByteBuffer.allocate(SnapshotBlock.BYTES), position(blocks));
+            ByteBuffer found = BadBlocks.read(file, ByteBuffer.allocate(SnapshotBlock.BYTES), position(blocks));
             whole = SnapshotBlock.isSound(header, blocks, found, SnapshotBlock.PAYLOAD_BYTES);
             if (whole) {
                 checksum.update(found.duplicate().position(SnapshotBlock.HEAD_BYTES));

@@ -28,14 +28,15 @@ final class Snapshots implements Closeable {
     /** What the snapshots need from the store that contains them. */
     interface Owner {
 
-        /** Releases disk space that the store can do without. */
-        void freeSpace() throws IOException;
+        /** Releases some of the disk space that the store holds back, and returns false if there is none left. */
+        boolean freeSpace() throws IOException;
 
         /** Makes older releases refuse the store, at the latest when the snapshots' directory is next synced. */
         void allowFileSets() throws IOException;
     }
 
     private final Disk disk;
+    private final Disk draftDisk;
     private final NodeIdentity identity;
     private final int kept;
     private final Owner owner;
@@ -44,6 +45,7 @@ final class Snapshots implements Closeable {
     private @Nullable SnapshotDraft draft;
     private boolean closed;
     private boolean foundPooled;
+    private boolean foundCorrupt; // since the newest one was published
     private volatile @Nullable IOException directoryFailure;
 
     /**
@@ -54,6 +56,7 @@ final class Snapshots implements Closeable {
      */
     Snapshots(Disk disk, NodeIdentity identity, int kept, Collection<LogPosition> published, Owner owner) {
         this.disk = disk;
+        this.draftDisk = new BorrowingDisk(disk, () -> owner.freeSpace() || deleteFallback());
         this.identity = identity;
         this.kept = kept;
         this.owner = owner;
@@ -100,9 +103,9 @@ final class Snapshots implements Closeable {
     /** Fills a local draft with a durable file set. Takes no lock, because hashing may take minutes. */
     SnapshotInfo writeFiles(String file, SnapshotInfo label, List<SnapshotFile> files, SnapshotFile.Progress progress)
             throws IOException {
-        FileManifest manifest = new FileSetWriter(disk, pool, progress).write(files);
+        FileManifest manifest = new FileSetWriter(draftDisk, pool, progress).write(files);
         SnapshotInfo info = manifest.describe(label);
-        ManifestFile.write(disk, file, new SnapshotHeader(identity, info), manifest);
+        ManifestFile.write(draftDisk, file, new SnapshotHeader(identity, info), manifest);
         return info;
     }
 
@@ -114,28 +117,37 @@ final class Snapshots implements Closeable {
         @Nullable DraftWriter writer = null;
         for (String found : list()) {
             if (found.equals(file)) {
-                writer = IncomingSnapshot.resume(disk, pool, file, header).orElse(null);
+                writer = IncomingSnapshot.resume(draftDisk, pool, file, header).orElse(null);
             }
             if (FileNames.isPart(found) && (writer == null || !found.equals(file))) {
                 disk.delete(found);
             }
         }
         if (writer == null) {
-            writer = new IncomingSnapshot(disk, pool, file, header, create(file, header));
+            writer = new IncomingSnapshot(draftDisk, pool, file, header, create(file, header));
         }
         return opened(new SnapshotDraft(this, file, announced, true, writer));
     }
 
     private SnapshotWriter create(String file, SnapshotHeader header) throws IOException {
         try {
-            return SnapshotWriter.create(disk, file, header);
+            return SnapshotWriter.create(draftDisk, file, header);
         } catch (IOException e) {
             makeRoomAfter(e);
             throw e;
         }
     }
 
-    /** If there was no room for a snapshot, the next one shall have that of the segments that are to be written over. */
+    /** Deletes the oldest snapshot for its space, unless it is the newest or may have to replace that. */
+    private synchronized boolean deleteFallback() throws IOException {
+        if (closed || foundCorrupt || published.size() < 2) {
+            return false;
+        }
+        disk.delete(FileNames.snapshot(published.pollFirst()));
+        return true;
+    }
+
+    /** Releases space for the next attempt, after a failure that cannot be retried, such as that of a sync. */
     void makeRoomAfter(IOException failure) {
         if (disk.isFull(failure)) {
             try {
@@ -184,6 +196,7 @@ final class Snapshots implements Closeable {
         disk.rename(file, FileNames.snapshot(info.last()));
         syncDirectory();
         published.add(info.last());
+        foundCorrupt = false;
         deleteOld();
         collect();
     }
@@ -255,6 +268,7 @@ final class Snapshots implements Closeable {
         if (closed) {
             return;
         }
+        foundCorrupt = true;
         try {
             if (FileNames.isContent(corruption.file())) {
                 pool.setAside(corruption.file(), corruption.offset());

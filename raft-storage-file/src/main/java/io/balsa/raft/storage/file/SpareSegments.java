@@ -20,6 +20,7 @@ final class SpareSegments {
     private final Disk disk;
     private final long segmentBytes;
     private final Deque<String> spares = new ArrayDeque<>();
+    private long excludedThrough = -1;
 
     SpareSegments(Disk disk, long segmentBytes) {
         this.disk = disk;
@@ -34,12 +35,18 @@ final class SpareSegments {
     synchronized boolean keep(String segment) throws IOException {
         if (spares.size() == MOST
                 || segment.equals(NEVER_KEPT)
+                || FileNames.baseOf(segment) <= excludedThrough
                 || !Preallocation.isWhole(sizeOf(segment), segmentBytes)) {
             return false;
         }
         disk.rename(segment, segment + FileNames.NEW);
         spares.add(segment + FileNames.NEW);
         return true;
+    }
+
+    /** Never keeps this segment or an earlier one: a write to part of a bad block would fail. */
+    synchronized void exclude(String segment) {
+        excludedThrough = Math.max(excludedThrough, FileNames.baseOf(segment));
     }
 
     private long sizeOf(String segment) throws IOException {

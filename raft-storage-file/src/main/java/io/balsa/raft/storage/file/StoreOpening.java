@@ -39,11 +39,11 @@ final class StoreOpening {
      */
     record Request(long resumeIndex, OptionalLong discardedStore) {}
 
-    private record SnapshotOwner(Disk disk, IdentityFile identity, SpareSegments spares) implements Snapshots.Owner {
+    private record SnapshotOwner(Disk disk, IdentityFile identity, StoredLog log) implements Snapshots.Owner {
 
         @Override
-        public void freeSpace() throws IOException {
-            spares.giveUpAll();
+        public boolean freeSpace() throws IOException {
+            return log.lendSpace();
         }
 
         @Override
@@ -132,7 +132,7 @@ final class StoreOpening {
                 snapshots.told(restarted),
                 examined.told(last, promised));
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
-        Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored.spares());
+        Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored);
         Snapshots kept = new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
         open.push(kept);
         Scrubber scrubber = new Scrubber(disk, identity, stored, kept, settings.scrubBytesPerSecond());

@@ -33,9 +33,14 @@ final class StoredLog implements Closeable {
         return new StoredLog(log, reader, segments, new LogWriter(disk, identity, segmentBytes, log, segments));
     }
 
-    /** Files that take room only as long as there is enough. */
-    SpareSegments spares() {
-        return segments.spares();
+    /** Releases some space for a snapshot, and returns whether there was any. */
+    boolean lendSpace() throws IOException {
+        return writer.lendSpace();
+    }
+
+    /** Keeps a corrupt segment's file from being reused. */
+    void onCorruptSegment(String name) {
+        segments.spares().exclude(name);
     }
 
     /** Index of the last entry; if there is none, of the one before the first. */
@@ -66,7 +71,12 @@ final class StoredLog implements Closeable {
     }
 
     List<EntryRun> read(long from, long to, int maxBytes) throws IOException {
-        return reader.read(index.find(from, to, maxBytes));
+        try {
+            return reader.read(index.find(from, to, maxBytes));
+        } catch (CorruptionException e) {
+            onCorruptSegment(e.file());
+            throw e;
+        }
     }
 
     /** The segments that nobody writes to any more, by the offsets at which they begin, in their order. */

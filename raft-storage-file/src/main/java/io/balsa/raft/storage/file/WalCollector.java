@@ -29,6 +29,7 @@ final class WalCollector {
 
     /** Collects up to this segment, which reveals the groups that have corrupt entries in it. For any thread. */
     void onCorruptSegment(int segment) {
+        store.segments.onCorrupt(segment);
         corruptThrough.accumulateAndGet(segment, Math::max);
     }
 

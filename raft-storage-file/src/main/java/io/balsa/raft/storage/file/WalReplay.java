@@ -64,7 +64,7 @@ final class WalReplay {
             Optional<ByteBuffer> body =
                     found.isPresent() ? scan.body(found.get().header()) : Optional.empty();
             if (body.isEmpty()) {
-                if (!wasSynced()) {
+                if (!isCorrupt(found)) {
                     break;
                 }
                 corruption.computeIfAbsent(
@@ -82,6 +82,19 @@ final class WalReplay {
         if (scan.sizeOf(end.segment()) < Math.max(1, end.position())) {
             unattributed = Optional.of(corruptionAt(end.offset(), "the segment is missing or truncated"));
         }
+    }
+
+    /** Whether the invalid record at the end is corrupt. An unreadable one may have been acknowledged, so it is never a torn write. */
+    private boolean isCorrupt(Optional<WalScan.Found> found) throws IOException {
+        long length = WalHeader.BYTES + found.map(record -> record.header().length()).orElse(0);
+        boolean unreadable = scan.isUnreadable(end.offset(), length);
+        if ((unreadable && found.isPresent()) || wasSynced()) {
+            return true;
+        }
+        if (unreadable && unattributed.isEmpty()) {
+            unattributed = Optional.of(corruptionAt(end.offset(), "the end of the log is unreadable"));
+        }
+        return false;
     }
 
     private boolean wasSynced() throws IOException {
@@ -215,6 +228,10 @@ final class WalReplay {
     /** The offsets of intact headers beyond the end. */
     List<Long> tornHeaders() {
         return tornHeaders;
+    }
+
+    boolean hasBadBlockAfterEnd() {
+        return scan.endOfUnreadable() > end.offset();
     }
 
     List<WalLabel> unsummarized() {

@@ -23,6 +23,8 @@ final class WalScan implements Closeable {
     private @Nullable DiskFile file;
     private int segment = -1;
     private long size;
+    private BadBlocks badBlocks = new BadBlocks(); // of the open file
+    private long endOfUnreadable;
 
     WalScan(Disk disk, long storeId, NavigableSet<Integer> segments) {
         this.disk = disk;
@@ -59,12 +61,23 @@ final class WalScan implements Closeable {
         return Optional.empty();
     }
 
+    /** Whether a read error has hit these bytes, which the previous call asked for. */
+    boolean isUnreadable(long offset, long length) {
+        return WalMark.segmentOf(offset) == segment && badBlocks.overlaps(WalMark.positionOf(offset), length);
+    }
+
+    /** The log offset after the last bad block that was found; 0 if there is none. */
+    long endOfUnreadable() {
+        return endOfUnreadable;
+    }
+
     long sizeOf(int number) throws IOException {
         if (number != segment) {
             close();
             file = segments.contains(number) ? disk.open(SharedNames.segment(number)) : null;
             size = file == null ? 0 : file.size();
             segment = number;
+            badBlocks = new BadBlocks();
             window.limit(0);
         }
         return size;
@@ -78,7 +91,10 @@ final class WalScan implements Closeable {
         if (position < windowPosition || position + length > windowPosition + window.limit()) {
             int wanted = (int) Math.max(length, Math.min(WINDOW_BYTES, size - position));
             window = window.capacity() < wanted ? ByteBuffer.allocate(wanted) : window;
-            file.readAll(window.clear().limit(wanted), position);
+            badBlocks.readAll(file, window.clear().limit(wanted), position);
+            if (!badBlocks.isEmpty()) {
+                endOfUnreadable = Math.max(endOfUnreadable, WalMark.offsetOf(segment) + badBlocks.end());
+            }
             windowPosition = position;
         }
         int index = (int) (position - windowPosition);

@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The segments of the shared log: how much of each is live, and reads through handles that the writer does not use. Thread-safe. */
@@ -27,6 +28,7 @@ final class WalSegments implements Closeable {
     private final Map<Integer, AtomicLong> liveBytes = new ConcurrentHashMap<>();
     private final Map<Long, EntryRun> staged = new ConcurrentHashMap<>();
     private final Map<Integer, DiskFile> handles = new LinkedHashMap<>(MAX_OPEN_FILES, 0.75f, true);
+    private final AtomicInteger corruptThrough = new AtomicInteger(-1);
     private int firstSegment;
 
     WalSegments(Disk disk, long storeId) {
@@ -49,6 +51,15 @@ final class WalSegments implements Closeable {
 
     boolean isSealed(int segment) {
         return sealed.containsKey(segment);
+    }
+
+    void onCorrupt(int segment) {
+        corruptThrough.accumulateAndGet(segment, Math::max);
+    }
+
+    /** Such a file is not reused: a write to part of a bad block would fail. */
+    boolean mayBeCorrupt(int segment) {
+        return segment <= corruptThrough.get();
     }
 
     void addLiveBytes(int segment, long bytes) {
@@ -80,8 +91,12 @@ final class WalSegments implements Closeable {
             return Optional.ofNullable(unwritten);
         }
         ByteBuffer bytes = readRecord(run);
-        return WalHeader.decode(bytes, run.offset(), storeId)
+        Optional<EntryRun> whole = WalHeader.decode(bytes, run.offset(), storeId)
                 .flatMap(header -> header.runOf(bytes.position(WalHeader.BYTES)));
+        if (whole.isEmpty()) {
+            onCorrupt(run.segment());
+        }
+        return whole;
     }
 
     private synchronized ByteBuffer readRecord(WalRun run) throws IOException {
@@ -89,8 +104,8 @@ final class WalSegments implements Closeable {
             return ByteBuffer.allocate(0);
         }
         try {
-            return handle(run.segment())
-                    .readAll(ByteBuffer.allocate(WalHeader.BYTES + run.length()), WalMark.positionOf(run.offset()));
+            ByteBuffer record = ByteBuffer.allocate(WalHeader.BYTES + run.length());
+            return BadBlocks.read(handle(run.segment()), record, WalMark.positionOf(run.offset()));
         } catch (IOException e) {
             Closing.after(e, () -> closeHandle(run.segment())); // an interrupt has closed the channel
             throw e;

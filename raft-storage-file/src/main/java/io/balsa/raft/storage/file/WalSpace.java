@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The disk space that the shared log holds back: a retired segment for reuse, a reserve for writes in flight, and a segment's
- * worth for the collector's copies. The writer's lock guards it.
+ * The disk space that the shared log holds back: a retired segment for reuse, a reserve for writes in flight, one for elections, and a
+ * segment's worth for snapshots and the collector's copies. The writer's lock guards it.
  */
 final class WalSpace {
 
@@ -14,16 +14,18 @@ final class WalSpace {
     private final WalSegments segments;
     private final Reserve forWrites;
     private final Reserve forCopies;
+    private final Reserve forElections;
     private boolean hasSpare;
     private boolean lentToCollector;
     private volatile boolean probed;
     private volatile boolean full;
 
-    WalSpace(Disk disk, int segmentBytes, WalSegments segments) {
+    WalSpace(Disk disk, int segmentBytes, WalSegments segments) throws IOException {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.segments = segments;
-        forWrites = new Reserve(disk, Preallocation.reserve(segmentBytes));
+        forWrites = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
+        forElections = Reserve.forElections(disk, Math.min(Preallocation.reserve(segmentBytes), segmentBytes / 4));
         forCopies =
                 new Reserve(disk, SharedNames.COLLECTION_RESERVE, segmentBytes + Preallocation.reserve(segmentBytes));
     }
@@ -50,7 +52,7 @@ final class WalSpace {
     }
 
     private boolean makeReserves() throws IOException {
-        return (!segments.hasSealed() || forCopies.make()) && forWrites.make();
+        return forElections.make() && (!segments.hasSealed() || forCopies.make()) && forWrites.make();
     }
 
     /** Runs an allocation for a record of this kind, releasing held space until it succeeds. */
@@ -80,13 +82,24 @@ final class WalSpace {
         return lentToCollector;
     }
 
+    /** Releases some space for a snapshot, and returns whether there was any. */
+    boolean lend() throws IOException {
+        probed = false;
+        return releaseSpare() || forCopies.lend() || forWrites.lend();
+    }
+
+    void growForElection(DiskFile segment, long size) throws IOException {
+        probed = false;
+        forElections.grow(segment, size);
+    }
+
     void requireNotLent() throws NoRoomException {
         if (lentToCollector) {
             throw new NoRoomException(new IOException("garbage collection needs the remaining space"));
         }
     }
 
-    boolean releaseSpare() throws IOException {
+    private boolean releaseSpare() throws IOException {
         if (!hasSpare) {
             return false;
         }
@@ -118,7 +131,7 @@ final class WalSpace {
 
     void recycle(WalSegments.Sealed segment) throws IOException {
         String name = SharedNames.segment(segment.number());
-        if (hasSpare || full || segment.bytes() > segmentBytes) {
+        if (hasSpare || full || segment.bytes() > segmentBytes || segments.mayBeCorrupt(segment.number())) {
             disk.delete(name);
         } else {
             disk.rename(name, SharedNames.SPARE);

@@ -83,7 +83,7 @@ final class WalWriter implements Closeable {
     synchronized WalRun append(WalLabel label, Optional<EntryRun> run) {
         int length = run.isPresent() ? run.get().sizeBytes() : 0;
         parts.latch().run(WRITE, () -> {
-            makeRoom(label.kind(), length);
+            allocate(label, run, length);
             lastRunOffset = end.offset();
             if (run.isPresent()) {
                 stage(label, run.get().encoded(), run.get().checksum());
@@ -106,6 +106,19 @@ final class WalWriter implements Closeable {
         long bytes = appendedBytes;
         appendedBytes = 0;
         return bytes;
+    }
+
+    private void allocate(WalLabel label, Optional<EntryRun> run, int length) throws IOException {
+        try {
+            makeRoom(label.kind(), length);
+        } catch (NoRoomException e) {
+            if (label.kind() != WalLabel.RUN
+                    || run.filter(Preallocation::mayUseElectionReserve).isEmpty()) {
+                throw e;
+            }
+            space.growForElection(file, sizeWith(length));
+            allocated = file.size();
+        }
     }
 
     private void makeRoom(int kind, int length) throws IOException {
@@ -252,8 +265,11 @@ final class WalWriter implements Closeable {
         space.allowProbe();
     }
 
-    void releaseSpare() {
-        locked(space::releaseSpare);
+    /** Releases some space for a snapshot, and returns whether there was any. */
+    boolean lendSpace() {
+        boolean[] lent = {false};
+        locked(() -> lent[0] = space.lend());
+        return lent[0];
     }
 
     /** Removes a segment that lies before the durable start of the log. */

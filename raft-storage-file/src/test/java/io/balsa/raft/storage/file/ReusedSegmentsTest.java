@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
-import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.file.FaultyDisk.Crash;
 import java.io.IOException;
@@ -215,7 +214,7 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("or there is no room for a snapshot: then the next one has theirs")
+    @DisplayName("or there is no room for a snapshot: then it takes theirs")
     void givesThemUpForASnapshot() throws IOException {
         fill(6);
         storage.append(run(++last, 1, "not covered yet"));
@@ -223,9 +222,9 @@ class ReusedSegmentsTest {
         assertThat(spares()).isNotEmpty();
         disk.leave(SEGMENT / 2);
 
-        assertThatThrownBy(() -> take(SEGMENT)).isInstanceOf(StorageException.class);
-        assertThat(spares()).isEmpty();
+        int before = spares().size();
         take(SEGMENT);
+        assertThat(spares()).hasSizeLessThan(before);
 
         storage.compact(last);
         storage.close();

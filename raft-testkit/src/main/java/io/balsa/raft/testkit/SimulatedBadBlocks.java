@@ -1,0 +1,66 @@
+package io.balsa.raft.testkit;
+
+import java.io.IOException;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The unreadable blocks of a {@link SimulatedFile}, by their first byte. A repair lasts only if it is synced. */
+final class SimulatedBadBlocks {
+
+    private static final int BYTES = 4096;
+
+    private final NavigableSet<Long> seen = new TreeSet<>();
+    private final Set<Long> durable = new TreeSet<>();
+
+    void add(long offset) {
+        seen.add(startOf(offset));
+        durable.add(startOf(offset));
+    }
+
+    /** How many of these bytes come before the first bad block; fails if there are none. */
+    int readable(long position, int length) throws IOException {
+        Long bad = seen.ceiling(startOf(position));
+        if (bad == null || length == 0) {
+            return length;
+        }
+        if (bad <= position) {
+            throw failure();
+        }
+        return (int) Math.min(length, bad - position);
+    }
+
+    /** Repairs the blocks that a write replaces; fails if it would keep a part of one. */
+    void overwrite(long position, int length, long fileSize) throws IOException {
+        if (seen.isEmpty() || length == 0) {
+            return;
+        }
+        Set<Long> hit = seen.subSet(startOf(position), position + length);
+        for (long start : hit) {
+            if (start < position || position + length < Math.min(start + BYTES, fileSize)) {
+                throw failure();
+            }
+        }
+        hit.clear();
+    }
+
+    void cut(long size) {
+        seen.tailSet(size).clear();
+    }
+
+    void onSync() {
+        durable.retainAll(seen);
+    }
+
+    void onCrash() {
+        seen.addAll(durable);
+    }
+
+    private static long startOf(long position) {
+        return position / BYTES * BYTES;
+    }
+
+    private static IOException failure() {
+        return new IOException("Input/output error");
+    }
+}

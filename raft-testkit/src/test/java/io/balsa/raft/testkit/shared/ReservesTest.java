@@ -1,0 +1,143 @@
+package io.balsa.raft.testkit.shared;
+
+import static io.balsa.raft.testkit.shared.TestHost.run;
+import static io.balsa.raft.testkit.shared.TestHost.vote;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StorageFullException;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What may use the space that both stores hold back on a full disk. */
+class ReservesTest {
+
+    private static final int SEGMENT_BYTES = 64 << 10;
+
+    enum Store {
+        SINGLE,
+        SHARED
+    }
+
+    private final SimulatedDisk disk = new SimulatedDisk("disk", SimulatedDisk.Faults.NONE);
+    private Storage storage;
+    private TestHost host;
+    private long last;
+
+    @Test
+    void aSnapshotUsesTheCollectorsReserveAndFreesTheLog() {
+        open(Store.SHARED);
+        disk.capacity(12L * SEGMENT_BYTES);
+        assertThatThrownBy(this::appendForever).isInstanceOf(StorageFullException.class);
+
+        snapshot(last, SEGMENT_BYTES * 3 / 2);
+        storage.compact(last);
+        host.collect();
+
+        assertThat(storage.hasRoom()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSnapshotUsesTheReserveForWrites(Store store) {
+        open(store);
+        append();
+        disk.capacity(disk.usedBytes());
+
+        snapshot(last, SEGMENT_BYTES / 2);
+
+        assertThat(storage.openSnapshot(new LogPosition(last, 1))).isPresent();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSnapshotTakesTheSpaceOfAnOlderOneButNeverOfTheNewest(Store store) {
+        open(store);
+        append();
+        snapshot(1, 4 * SEGMENT_BYTES);
+        snapshot(2, 4 * SEGMENT_BYTES);
+        disk.capacity(disk.usedBytes());
+
+        snapshot(3, 4 * SEGMENT_BYTES);
+        assertThatThrownBy(() -> snapshot(4, 8 * SEGMENT_BYTES)).isInstanceOf(StorageException.class);
+
+        disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
+        assertThat(open(store).snapshot().orElseThrow().index()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void newLeadersAppendAfterRestartsAlthoughAnotherProgramTakesAllFreeSpace(Store store) {
+        open(store);
+        append();
+        disk.capacity(disk.usedBytes());
+        assertThatThrownBy(this::appendForever).isInstanceOf(StorageFullException.class);
+
+        for (long term = 2; term < 12; term++) {
+            close(store);
+            disk.capacity(disk.usedBytes());
+            open(store);
+            assertThat(storage.hasRoom()).isFalse();
+            storage.writeHardState(vote(term));
+            storage.append(EntryRun.of(++last, term, EntryKind.NO_OP, List.of(new byte[200])));
+            storage.sync();
+        }
+
+        assertThatThrownBy(() -> storage.append(run(last + 1, 11, 5))).isInstanceOf(StorageFullException.class);
+        disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
+        assertThat(open(store).last()).isEqualTo(new LogPosition(last, 11));
+    }
+
+    private StoredState open(Store store) {
+        if (store == Store.SHARED) {
+            host = new TestHost(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES));
+            storage = host.storage.group(0);
+        } else {
+            storage = FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
+        }
+        return storage.open(TestHost.HOST, TestHost.MEMBERS);
+    }
+
+    private void close(Store store) {
+        if (store == Store.SHARED) {
+            host.close();
+        } else {
+            storage.close();
+        }
+    }
+
+    /** Like the log thread, asks for space after each write. */
+    private void append() {
+        storage.append(run(last + 1, 1, 5));
+        last += 5;
+        storage.sync();
+        storage.hasRoom();
+    }
+
+    private void appendForever() {
+        for (int run = 0; run < 10_000; run++) {
+            append();
+        }
+    }
+
+    private void snapshot(long index, int bytes) {
+        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(index, 1), 0, TestHost.MEMBERS)) {
+            sink.write(ByteBuffer.allocate(bytes));
+            sink.commit();
+        }
+    }
+}
