@@ -198,7 +198,8 @@ public final class RaftClient implements AutoCloseable {
         }
 
         /**
-         * How long to wait for one node before trying another; 10 ms to 60 s, 3 s by default. Must exceed the slowest query.
+         * How long to wait for one node before trying another; 10 ms to 60 s, 3 s by default. A query that has started is
+         * awaited until the {@link #timeout}, and a silent node is left earlier if that timeout is short.
          * While a group commits too slowly for it, the wait for its commands doubles, up to a third of the
          * {@link #timeout} and 60 s. Requests in the same batch share that wait.
          */

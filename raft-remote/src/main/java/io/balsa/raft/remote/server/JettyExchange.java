@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.Exchange;
+import io.balsa.raft.remote.http.Router;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -72,7 +73,9 @@ record JettyExchange(Request request, Response response) implements Exchange {
         if (length >= 0) {
             response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
         }
-        if (!request.consumeAvailable()) {
+        // The router reads the rest of a refused upload, which is impossible after consumeAvailable.
+        boolean isRefusedUpload = headers.containsKey(Router.REFUSED) && request.getLength() > 0;
+        if (!isRefusedUpload && !request.consumeAvailable()) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
         return Content.Sink.asOutputStream(response);

@@ -1,0 +1,166 @@
+package io.balsa.raft.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clients that reach two nodes only through a TCP load balancer. */
+@Timeout(30)
+class LoadBalancerTest {
+
+    private static final int FOLLOWER = 0;
+    private static final int LEADER = 1;
+
+    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Integer> ports = new ArrayList<>();
+    private ServerSocket balancer;
+    private String address;
+
+    @BeforeEach
+    void listen() throws IOException {
+        balancer = own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        address = "127.0.0.1:" + balancer.getLocalPort();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+        threads.shutdownNow();
+    }
+
+    @Test
+    void aClientReconnectsUntilItGetsTheLeader() throws Exception {
+        startCluster(RaftConfig.builder(), this::unreachable);
+        balance(connection -> connection < 4 ? FOLLOWER : LEADER);
+
+        assertThat(client(20).typed(Account.PROTOCOL).propose(5L).get()).isEqualTo(5);
+    }
+
+    @Test
+    void soItDoesWhenAllNodesAdvertiseTheBalancer() throws Exception {
+        startCluster(RaftConfig.builder(), node -> address);
+        balance(connection -> connection < 4 ? FOLLOWER : LEADER);
+
+        assertThat(client(20).typed(Account.PROTOCOL).propose(5L).get()).isEqualTo(5);
+    }
+
+    @Test
+    void aClientThatNeverGetsTheLeaderNamesTheSetting() {
+        startCluster(RaftConfig.builder(), this::unreachable);
+        balance(connection -> FOLLOWER);
+
+        assertThatThrownBy(client(2).typed(Account.PROTOCOL).propose(5L)::get).hasMessageContaining("forwardProposals");
+    }
+
+    @Test
+    void withThatSettingAFollowerServesEverything() throws Exception {
+        startCluster(RaftConfig.builder().forwardProposals(true), this::unreachable);
+        balance(connection -> FOLLOWER);
+        var account = client(20).typed(Account.PROTOCOL);
+
+        assertThat(account.propose(5L).get()).isEqualTo(5);
+        assertThat(account.read(ReadPolicy.LINEARIZABLE, "total").get()).isEqualTo(5);
+        assertThat(account.read(ReadPolicy.LEASE, "total").get()).isEqualTo(5);
+    }
+
+    /** A port that is bound but refuses connections. */
+    private String unreachable(int node) {
+        try {
+            Socket socket = own(new Socket());
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            return "127.0.0.1:" + socket.getLocalPort();
+        } catch (IOException e) {
+            throw new AssertionError("no port for node " + node, e);
+        }
+    }
+
+    private void startCluster(RaftConfig.Builder config, IntFunction<String> advertised) {
+        LocalNetwork network = own(new LocalNetwork(1));
+        List<RaftNode> nodes = new ArrayList<>();
+        for (int id = 1; id <= 2; id++) {
+            RaftNode node = own(RaftNode.builder()
+                    .cluster(Account.CLUSTER)
+                    .id(id)
+                    .member(1, "one")
+                    .member(2, "two")
+                    .config(config.transferOnClose(false).build())
+                    .stateMachine(new Account())
+                    .storage(new MemoryStorage())
+                    .transport(network.transport())
+                    .build());
+            node.start();
+            nodes.add(node);
+        }
+        await().until(() -> nodes.stream().anyMatch(node -> node.status().isLeader()));
+        nodes.sort(Comparator.comparing(node -> node.status().isLeader()));
+        for (RaftNode node : nodes) {
+            RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+                    .advertise(advertised.apply(ports.size()))
+                    .start());
+            ports.add(endpoint.port().orElseThrow());
+        }
+        await().until(() -> nodes.get(FOLLOWER).clientAddresses().known().size() == 2);
+    }
+
+    private void balance(IntUnaryOperator nodeOfConnection) {
+        var unused = threads.submit(() -> {
+            for (int connection = 0; !balancer.isClosed(); connection++) {
+                Socket near = own(balancer.accept());
+                int port = ports.get(nodeOfConnection.applyAsInt(connection));
+                Socket far = own(new Socket(InetAddress.getLoopbackAddress(), port));
+                relay(near, far);
+                relay(far, near);
+            }
+            return null;
+        });
+    }
+
+    private void relay(Socket from, Socket to) {
+        var unused = threads.submit(() -> {
+            try (to) {
+                return from.getInputStream().transferTo(to.getOutputStream());
+            }
+        });
+    }
+
+    private RaftClient client(int timeoutSeconds) {
+        return own(RaftClient.builder()
+                .cluster(Account.CLUSTER)
+                .seeds(address)
+                .timeout(Duration.ofSeconds(timeoutSeconds))
+                .build());
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+}
