@@ -256,7 +256,10 @@ public sealed interface Input {
     /** Begins or ends the server's turn to start elections. A hosted server starts without one. */
     record ElectionsAllowed(boolean allowed) implements FromHost {}
 
-    /** The shared log needs the space of the trailing entries that the newest snapshot covers. */
+    /**
+     * The entries that the newest snapshot covers must go, for their space or because they are unreadable. A standalone node's
+     * runtime sends this too.
+     */
     record SpaceNeeded() implements FromHost {}
 
     /** One method for each kind of input. */

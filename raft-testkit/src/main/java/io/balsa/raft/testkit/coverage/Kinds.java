@@ -160,7 +160,9 @@ final class Kinds implements Input.Handler, Notice.Handler {
 
     @Override
     public void onFromHost(Input.FromHost input) {
-        throw new AssertionError("a standalone node got " + input);
+        if (!(input instanceof Input.SpaceNeeded)) {
+            throw new AssertionError("a standalone node got " + input);
+        }
     }
 
     @Override
