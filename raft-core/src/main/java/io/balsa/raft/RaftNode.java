@@ -109,6 +109,8 @@ public interface RaftNode extends AutoCloseable {
     /**
      * Like {@link #read(ReadPolicy, Supplier)}, but also waits for an index. {@link ReadPolicy#LOCAL} with the
      * {@link Applied#index} of your last command gives read-your-writes on any node without contacting the leader.
+     * Indexes repeat after a restore, a forced membership or a new bootstrap. If an index can outlive such an event, store
+     * {@link #historyId} with it, and compare the two before you read.
      *
      * @param minIndex the index to apply before the query runs. There is no timeout: if it is never reached, the future
      *     stays pending until it is cancelled or the node closes

@@ -4,6 +4,7 @@ import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.session.SessionScope;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Objects;
@@ -28,6 +29,9 @@ import java.util.function.Supplier;
  * {@link #keepAlive} counts as use. A cluster holds at most 4096 sessions and evicts the least recently used. Requests
  * then fail with {@link SessionExpiredException}.
  *
+ * <p><b>Restores.</b> From library level 3, a session also expires at a restore, a forced membership or a new bootstrap,
+ * and its id is never given out again. Below that level ids can repeat, so discard all sessions after such an event.
+ *
  * <p><b>Limits.</b> All sessions together keep at most 65,536 unacknowledged results. From library level 3, the least
  * recently used sessions then lose theirs and stay open: retrying such a command fails with
  * {@link SequenceReusedException} and an unknown outcome. Below that level, new commands are refused instead.
@@ -50,9 +54,11 @@ public final class RaftSession {
     private final SessionRetry retry;
     private final long id;
     private final OpenCommands commands;
+    private final long firstFreshSequence; // from which no earlier process can have sent a number
     private volatile boolean ended;
 
-    private RaftSession(SessionRoute route, SessionRetry retry, long id, OpenCommands commands) {
+    private RaftSession(
+            SessionRoute route, SessionRetry retry, long id, OpenCommands commands, long firstFreshSequence) {
         if (id < 1) {
             throw new IllegalArgumentException("a session id must be positive, not " + id);
         }
@@ -60,6 +66,7 @@ public final class RaftSession {
         this.retry = retry;
         this.id = id;
         this.commands = commands;
+        this.firstFreshSequence = firstFreshSequence;
     }
 
     /** Opens a session that retries with {@link SessionRetry#backoff()} and survives 100 million log entries unused. */
@@ -80,7 +87,7 @@ public final class RaftSession {
         return ask(route, retry, request::clone, (answer, opened) -> {
             if (answer instanceof SessionAnswer.Opened fresh) {
                 OpenCommands none = new OpenCommands(1, Collections.emptySortedMap());
-                opened.complete(new RaftSession(route, retry, fresh.session(), none));
+                opened.complete(new RaftSession(route, retry, fresh.session(), none, 1));
             } else {
                 opened.completeExceptionally(unexpected(answer));
             }
@@ -113,10 +120,11 @@ public final class RaftSession {
                 new SessionRoute(channel),
                 Objects.requireNonNull(retry, "retry"),
                 id,
-                new OpenCommands(nextSequence, unresolved));
+                new OpenCommands(nextSequence, unresolved),
+                Long.MAX_VALUE);
     }
 
-    /** The id by which to resume the session: the index of the entry that opened it. */
+    /** The id by which to resume the session: a positive number that may use all 63 bits. */
     public long id() {
         return id;
     }
@@ -240,7 +248,9 @@ public final class RaftSession {
     }
 
     private void settle(OpenCommand command, SessionAnswer answer, boolean isRepeated) {
-        if (answer instanceof SessionAnswer.Executed executed) {
+        if (!isRepeated && isOfAnotherClient(command, answer)) {
+            fail(command, new SequenceReusedException(command.sequence(), Outcome.UNKNOWN));
+        } else if (answer instanceof SessionAnswer.Executed executed) {
             commands.settle(command.sequence())
                     .complete(new Applied(executed.index(), executed.term(), executed.result()));
         } else if (answer instanceof SessionAnswer.ResultDropped dropped) {
@@ -250,6 +260,16 @@ public final class RaftSession {
         } else {
             giveUp(command, unexpected(answer), true);
         }
+    }
+
+    /**
+     * Whether a first attempt got the result of an earlier entry, because another history gave this id to another client. The outcome
+     * counts as unknown, since a channel that sends requests twice has the same effect.
+     */
+    private boolean isOfAnotherClient(OpenCommand command, SessionAnswer answer) {
+        boolean isEarlier = answer instanceof SessionAnswer.ResultDropped
+                || (answer instanceof SessionAnswer.Executed executed && executed.repeated());
+        return isEarlier && command.sequence() >= firstFreshSequence && !SessionScope.isBound(id);
     }
 
     private void onRefused(OpenCommand command, SessionRefusal reason, boolean isRepeated) {

@@ -3,7 +3,8 @@ package io.balsa.raft;
 import java.util.Objects;
 
 /**
- * The session expired, was evicted or was ended. Its results are gone and no more of its commands will be applied.
+ * The session expired, was evicted, was ended, or belongs to the time before a restore, a forced membership or a new
+ * bootstrap. Its results are gone and no more of its commands will be applied.
  *
  * <p>{@link #outcome} is {@link Outcome#NOT_APPLIED} for a first attempt, and {@link Outcome#UNKNOWN} if an earlier
  * attempt may have been applied.

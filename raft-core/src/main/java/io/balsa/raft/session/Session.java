@@ -9,6 +9,7 @@ final class Session {
 
     private final long id;
     private final long expiryEntries;
+    private final long knownSince;
     private KeptResults kept;
     private boolean shared; // what is kept, with a copy: whoever changes it takes one of his own first
     private long lastUsed;
@@ -17,15 +18,11 @@ final class Session {
     private long nextLook;
     private long firstNewSequence = Long.MAX_VALUE; // the lowest one kept since takeChanges
 
-    /** A session that was opened, and not used since. */
-    Session(long id, long expiryEntries) {
-        this(id, expiryEntries, id, 0);
-    }
-
     /** A session that has kept nothing. */
     Session(long id, long expiryEntries, long lastUsed, long acknowledgedUpTo) {
         this.id = id;
         this.expiryEntries = expiryEntries;
+        this.knownSince = lastUsed;
         this.kept = new KeptResults();
         this.lastUsed = lastUsed;
         this.acknowledgedUpTo = acknowledgedUpTo;
@@ -34,6 +31,7 @@ final class Session {
     private Session(Session other) {
         this.id = other.id;
         this.expiryEntries = other.expiryEntries;
+        this.knownSince = other.knownSince;
         this.kept = other.kept;
         this.shared = true;
         this.lastUsed = other.lastUsed;
@@ -60,6 +58,11 @@ final class Session {
 
     long expiryEntries() {
         return expiryEntries;
+    }
+
+    /** The index that opened it or, if it was read from storage, its last use before that. */
+    long knownSince() {
+        return knownSince;
     }
 
     /** Index of the last entry that named the session. */

@@ -50,7 +50,7 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * Opens a session; its id is the index of the entry that says so.
+     * Opens a session, whose id derives from the index of this entry.
      *
      * @param expiryEntries the session ends when it was not used while more than this many entries were appended
      */
@@ -213,6 +213,11 @@ public sealed interface SessionRequest {
         return payload.hasRemaining() && payload.get(payload.position()) > VERSION;
     }
 
+    /** Whether the payload is an {@link Open} request. */
+    static boolean isOpen(byte[] payload) {
+        return payload.length > 1 && payload[0] == VERSION && payload[1] == Open.KIND;
+    }
+
     private static ByteBuffer begin(byte kind, int bytes) {
         return ByteBuffer.allocate(2 + bytes).put((byte) VERSION).put(kind);
     }
@@ -226,7 +231,7 @@ public sealed interface SessionRequest {
 
     private static void checkId(long session) {
         if (session < 1) {
-            throw new IllegalArgumentException("the id of a session is the index of an entry, not " + session);
+            throw new IllegalArgumentException("the id of a session must be positive, not " + session);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * A table of sessions as it was at some index: what a snapshot says about them. All numbers are big-endian:
  *
  * <pre>
- *   u8   version of this format, {@value #VERSION}
+ *   u8   version of this format: {@value #VERSION}, or {@value #BOUND_VERSION} if an id is bound to a history and so is no log index
  *   u32  number of sessions; for each, by ascending id:
  *     u64  id     u64  expiryEntries     u64  last used     u64  acknowledged up to
  *     u32  number of results; for each, by ascending number:
@@ -29,6 +29,7 @@ public final class SessionSection {
     /** Version of the format. */
     static final int VERSION = 1;
 
+    private static final int BOUND_VERSION = 2;
     private static final int DROPPED = -1;
     private static final int HEAD_BYTES = 1 + Integer.BYTES;
     private static final int SESSION_BYTES = 4 * Long.BYTES + Integer.BYTES;
@@ -55,7 +56,7 @@ public final class SessionSection {
 
     /** Writes it; the same bytes for the same state, on every server. */
     public void writeTo(DataOutput out) throws IOException {
-        out.writeByte(VERSION);
+        out.writeByte(versionOf(sessions));
         out.writeInt(sessions.size());
         for (Session session : sessions) {
             out.writeLong(session.id());
@@ -70,6 +71,10 @@ public final class SessionSection {
         }
     }
 
+    private static int versionOf(List<Session> sessions) {
+        return sessions.stream().anyMatch(session -> SessionScope.isBound(session.id())) ? BOUND_VERSION : VERSION;
+    }
+
     private static void write(KeptResult kept, DataOutput out) throws IOException {
         out.writeLong(kept.index());
         out.writeLong(kept.term());
@@ -81,7 +86,7 @@ public final class SessionSection {
     /** Reads sessions that keep within these limits, by ascending id. */
     static List<Session> readFrom(DataInput in, SessionLimits limits) throws IOException {
         int version = in.readUnsignedByte();
-        check(version == VERSION, "unknown session format version " + version);
+        check(version == VERSION || version == BOUND_VERSION, "unknown session format version " + version);
         int count = in.readInt();
         check(count >= 0 && count <= limits.maxSessions(), "there are " + count + " sessions");
         List<Session> sessions = new ArrayList<>(count);
@@ -95,6 +100,7 @@ public final class SessionSection {
             lastId = session.id();
             sessions.add(session);
         }
+        check(version == versionOf(sessions), "the session ids do not fit format version " + version);
         return sessions;
     }
 
@@ -103,9 +109,10 @@ public final class SessionSection {
         long expiryEntries = in.readLong();
         long lastUsed = in.readLong();
         long acknowledgedUpTo = in.readLong();
+        long opened = SessionScope.isBound(id) ? 1 : id; // or later
         check(
                 id >= 1
-                        && lastUsed >= id
+                        && lastUsed >= opened
                         && acknowledgedUpTo >= 0
                         && expiryEntries >= 1
                         && expiryEntries <= SessionRequest.MAX_EXPIRY_ENTRIES,
@@ -120,7 +127,7 @@ public final class SessionSection {
             check(follows, "session " + id + " keeps result " + sequence + " after " + last);
             last = sequence;
             KeptResult kept = readResult(in, session, room);
-            check(kept.index() > id && kept.index() <= lastUsed, "session " + id + " did not run " + kept.index());
+            check(kept.index() > opened && kept.index() <= lastUsed, "session " + id + " did not run " + kept.index());
             session.keep(sequence, kept);
         }
         return session;

@@ -156,8 +156,9 @@ public final class SessionTable {
                 remove(byLastUse.first());
                 evicted++;
             }
-            add(new Session(index, request.expiryEntries()));
-            return new SessionAnswer.Opened(index);
+            long id = scope.idAt(index);
+            add(new Session(id, request.expiryEntries(), index, 0));
+            return new SessionAnswer.Opened(id);
         }
 
         @Override
@@ -265,6 +266,11 @@ public final class SessionTable {
         }
     }
 
+    /** Ends every session, because the history that their clients know has ended. */
+    public void endAll() {
+        List.copyOf(sessions.values()).forEach(this::remove);
+    }
+
     private void expire(long index) {
         while (!looks.isEmpty() && looks.first().deadline() < index) {
             Look look = looks.first();
@@ -300,7 +306,7 @@ public final class SessionTable {
     }
 
     private void markRemoved(Session session) {
-        if (session.id() <= savedIndex) {
+        if (session.knownSince() <= savedIndex) {
             removed.add(session.id());
         }
     }

@@ -1,7 +1,7 @@
 /**
  * Sessions: how a command that its client sends twice takes effect once (dissertation section 6.3).
  *
- * <p>A client opens a session by an entry of the log, whose index is the session's id, and numbers its commands. Every
+ * <p>A client opens a session by an entry of the log, whose index yields the session's id, and numbers its commands. Every
  * server keeps a {@link io.balsa.raft.session.SessionTable}, which is part of the replicated state: it remembers the result
  * of every command that its client has not yet acknowledged, and answers a repetition with it. So whoever does not know
  * what became of a command proposes it again under the same number, at any server, and learns.

@@ -26,7 +26,7 @@ final class ReclaimedResultsTest {
 
     @BeforeEach
     void openSessions() {
-        driver.scope = new SessionScope(3);
+        driver.scope = new SessionScope(3, 7);
         oldest = driver.open(LONG);
         newer = driver.open(LONG);
         living = driver.open(LONG);
@@ -65,7 +65,7 @@ final class ReclaimedResultsTest {
 
     @Test
     void levelTwoStillRefusesTheCommand() {
-        driver.scope = new SessionScope(2);
+        driver.scope = new SessionScope(2, 7);
         fillCount();
 
         assertThat(driver.run(living, 1, 0, "c")).isEqualTo(refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED));

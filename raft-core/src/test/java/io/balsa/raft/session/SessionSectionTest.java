@@ -104,7 +104,8 @@ class SessionSectionTest {
     @ParameterizedTest(name = "{1} at {0}: {2}")
     @DisplayName("is refused when it says what cannot be, before memory is taken for it")
     @CsvSource({
-        "0, 02, unknown session format version 2",
+        "0, 02, the session ids do not fit format version 2",
+        "0, 03, unknown session format version 3",
         "1, 00000003, there are 3 sessions",
         "1, ffffffff, there are -1 sessions",
         "2, 0000000000000000, session 0 is inconsistent",

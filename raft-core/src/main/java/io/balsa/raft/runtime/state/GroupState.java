@@ -64,7 +64,7 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
     }
 
     SessionScope sessionScope() {
-        return new SessionScope(levels.library());
+        return new SessionScope(levels.library(), history.id());
     }
 
     public GroupState confirm() {

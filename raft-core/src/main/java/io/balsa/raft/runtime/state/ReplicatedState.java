@@ -99,6 +99,10 @@ public final class ReplicatedState implements SnapshotContent.Library {
         if (!supported.highest().isAtLeast(next.levels())) {
             throw new IllegalStateException(unsupported(next.levels(), supported));
         }
+        if (group.sessionScope().bindsSessions()
+                && next.history().id() != group.history().id()) {
+            sessions.endAll();
+        }
         int from = group.levels().application();
         group = next;
         checkSessions();

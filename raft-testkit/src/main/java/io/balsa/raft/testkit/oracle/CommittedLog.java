@@ -16,6 +16,7 @@ final class CommittedLog {
     private long[] results = new long[64]; // of the commands, 0 if none was seen
     private int[] lastCommands = new int[64]; // where the last command up to here stands
     private final MembershipRows memberships;
+    private long forcedIndex; // 0 if there is none
     private int size;
     private int startOfLastTerm = 1;
     private int startOfLastCommitTerm = 1;
@@ -23,6 +24,29 @@ final class CommittedLog {
     /** Nothing is committed yet, in a cluster that was founded so. */
     CommittedLog(Membership founding) {
         memberships = new MembershipRows(founding);
+    }
+
+    /** Takes over another log up to this index, as a restore from a backup does. The next entry is a forced membership. */
+    void beginWith(CommittedLog other, long last) {
+        terms = other.terms.clone();
+        hashes = other.hashes.clone();
+        commitTerms = other.terms.clone(); // the new history reuses the later terms in which they were committed
+        results = Arrays.copyOf(Arrays.copyOf(other.results, (int) last), terms.length);
+        lastCommands = other.lastCommands.clone();
+        memberships.copyFrom(other.memberships);
+        memberships.truncateFrom(last + 1);
+        size = (int) last;
+        startOfLastTerm = size;
+        while (termAt(startOfLastTerm - 1L) == termAt(size)) {
+            startOfLastTerm--;
+        }
+        startOfLastCommitTerm = startOfLastTerm;
+        forcedIndex = last + 1;
+    }
+
+    /** Whether the entry at this index was written offline, without a quorum. */
+    boolean isForced(long index) {
+        return index == forcedIndex;
     }
 
     long size() {

@@ -54,7 +54,7 @@ public final class FullReplay {
         if (index == 1 || (ofSession && SessionRequest.isOfTheFuture(run.payload(index)))) {
             group = run.payload(index); // the first no-op and activations carry the whole group state
         } else if (ofSession) {
-            SessionScope scope = new SessionScope(GroupStates.libraryLevel(group));
+            SessionScope scope = new SessionScope(GroupStates.libraryLevel(group), GroupStates.historyId(group));
             table.apply(scope, index, run.term(), run.payload(index), command -> {
                 lastCommand = index;
                 return ((SessionAnswer.Executed) SessionAnswer.decode(result)).result();

@@ -6,10 +6,15 @@ import java.nio.ByteBuffer;
 final class GroupStates {
 
     private static final int LIBRARY_LEVEL_AT = 2;
+    private static final int HISTORY_ID_AT = 10;
 
     private GroupStates() {}
 
     static int libraryLevel(ByteBuffer state) {
         return state.hasRemaining() ? state.slice().getInt(LIBRARY_LEVEL_AT) : 1;
+    }
+
+    static long historyId(ByteBuffer state) {
+        return state.hasRemaining() ? state.slice().getLong(HISTORY_ID_AT) : 0;
     }
 }

@@ -75,6 +75,20 @@ public final class SafetyOracle {
         reads = new ReadAnswers(canon);
     }
 
+    /**
+     * The oracle of a cluster that is restored from a backup. It shares this one's history up to the backup's index, and a forced
+     * membership follows.
+     */
+    public SafetyOracle forkAt(long index) {
+        SafetyOracle fork = new SafetyOracle(founding, config);
+        fork.canon.beginWith(canon, index);
+        for (long at = 1; at <= index; at++) {
+            fork.known.agree(at, canon.termAt(at), canon.hashAt(at));
+        }
+        fork.sessions.beginWith(sessions, canon.termAt(1), index);
+        return fork;
+    }
+
     private ServerView view(NodeId id) {
         int number = (int) id.value();
         if (id.value() < byNumber.length && byNumber[number] != null) {

@@ -8,10 +8,14 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
-    private static final int RECLAIMING_LEVEL = 3;
+    /** The library level from which results are reclaimed and sessions are bound to their history. */
+    private static final int LEVEL = 3;
+
+    /** No simulated log reaches this index. */
+    private static final long BEYOND_ANY_INDEX = 1L << 40;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Entry(EntryRun run, byte[] answer) {}
 
     /** A command that was run, and its result unless that was dropped. */
     @SuppressWarnings("ArrayRecordComponent") // nobody compares these records
@@ -66,6 +77,9 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     private final Map<Long, Open> sessions = new LinkedHashMap<>(); // by id, the least recently used first
     private final Map<Long, Integer> firstLevels = new TreeMap<>(); // by the term of the first entry
+    private final NavigableMap<Long, Entry> entries = new TreeMap<>(); // by index, for a fork to replay
+    private final Set<Long> ids = new HashSet<>(); // of this history and its ancestors; looked up only
+    private final NavigableSet<Long> forks = new TreeSet<>(); // the indexes of forced memberships
     private SessionLimits limits = SessionLimits.STANDARD;
     private int level = 1;
     private long index; // of the entry that was looked at last
@@ -89,10 +103,25 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         }
     }
 
+    /** Takes over another history up to this index, as a restore does. The next entry is a forced membership. */
+    void beginWith(SessionRules other, long firstTerm, long last) {
+        limits = other.limits;
+        firstLevels.putAll(other.firstLevels);
+        onFirstEntryCommitted(firstTerm);
+        forks.addAll(other.forks.headSet(last, true));
+        other.entries.headMap(last, true).forEach((at, entry) -> onApplied(entry.run, at, entry.answer));
+        ids.addAll(other.ids);
+        forks.add(last + 1);
+    }
+
     /** A server has applied this entry, and answers so. */
     void onApplied(EntryRun run, long at, byte[] answer) {
         if (run.kind() != EntryKind.SESSION || at <= index) {
             return;
+        }
+        entries.put(at, new Entry(run, answer));
+        if (level >= LEVEL && !forks.subSet(index, at).isEmpty()) {
+            sessions.clear();
         }
         index = at;
         if (SessionRequest.isOfTheFuture(run.payload(at))) {
@@ -117,8 +146,21 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         if (sessions.size() == limits.maxSessions()) {
             sessions.remove(sessions.keySet().iterator().next());
         }
-        sessions.put(index, new Open(request.expiryEntries(), index));
-        return new SessionAnswer.Opened(index);
+        long id = level >= LEVEL ? requireUnusedId() : index;
+        ids.add(id);
+        sessions.put(id, new Open(request.expiryEntries(), index));
+        return new SessionAnswer.Opened(id);
+    }
+
+    /** Any id will do that no earlier history can have given out, at any level. */
+    private long requireUnusedId() {
+        SessionAnswer answer = SessionAnswer.decode(answered);
+        if (answer instanceof SessionAnswer.Opened opened
+                && opened.session() >= BEYOND_ANY_INDEX
+                && !ids.contains(opened.session())) {
+            return opened.session();
+        }
+        throw new Violation("R4", "entry " + index + " must open a session with an unused id, but returns " + answer);
     }
 
     @Override
@@ -182,7 +224,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     private boolean fits(Open requester, ToLongFunction<Open> use, long most, Consumer<Open> giveUp) {
         long total = sessions.values().stream().mapToLong(use).sum();
         for (Open session : sessions.values()) {
-            if (total > most && level >= RECLAIMING_LEVEL && !session.equals(requester)) {
+            if (total > most && level >= LEVEL && !session.equals(requester)) {
                 total -= use.applyAsLong(session);
                 giveUp.accept(session);
             }

@@ -24,7 +24,7 @@ class SessionRulesTest {
     private static final byte[] RESULT = "result".getBytes(UTF_8);
     private static final SessionRequest OF_ANOTHER = new SessionRequest.Command(13, 1, 0, ByteBuffer.allocate(1));
 
-    private final SessionRules rules = new SessionRules();
+    private SessionRules rules = new SessionRules();
 
     @BeforeEach
     void open() {
@@ -99,6 +99,39 @@ class SessionRulesTest {
         applies(16, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
 
         assertViolates("R4", () -> applies(17, command(2, 0, "b"), executed(17, false)));
+    }
+
+    @Test
+    @DisplayName("an id at level 3 that is a log index")
+    void idIsAnIndex() {
+        activateLevelThree(11);
+
+        assertViolates("R4", () -> applies(12, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(12)));
+    }
+
+    @Test
+    @DisplayName("an id at level 3 that the history before a restore gave out")
+    void idRepeats() {
+        activateLevelThree(11);
+        applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62));
+        restoreAt(11);
+
+        assertViolates("R4", () -> applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62)));
+    }
+
+    @Test
+    @DisplayName("a session that outlives a restore at level 3")
+    void outlivesRestore() {
+        activateLevelThree(11);
+        restoreAt(11);
+
+        assertViolates("R4", () -> applies(13, command(1, 0, "a"), executed(13, false)));
+    }
+
+    private void restoreAt(long index) {
+        SessionRules before = rules;
+        rules = new SessionRules();
+        rules.beginWith(before, 1, index);
     }
 
     @Test
