@@ -5,23 +5,23 @@ public enum HostCounter {
     /** One for each seed. */
     RUNS("host runs", 1),
     /** A client received the result of a session command. */
-    SESSION_COMMANDS("session commands acknowledged", 1),
+    SESSION_COMMANDS("session commands acknowledged", 40_000),
     /** A client died while it waited for a result. */
-    CLIENTS_KILLED_IN_FLIGHT("clients killed with requests in flight", 1),
+    CLIENTS_KILLED_IN_FLIGHT("clients killed with requests in flight", 800),
     /** Dead clients left as many sessions as a group keeps. */
-    SESSION_QUOTAS("session quotas filled by dead clients", 1),
+    SESSION_QUOTAS("session quotas filled by dead clients", 30),
     /** Dead clients left as many unacknowledged results as a group keeps. */
-    RESULT_QUOTAS("result quotas filled by dead clients", 1),
+    RESULT_QUOTAS("result quotas filled by dead clients", 120),
     /** Clients with short deadlines left a leader that had gone silent. */
-    SILENT_HOSTS("silent leaders left by impatient clients", 1),
+    SILENT_HOSTS("silent leaders left by impatient clients", 200),
     /** All groups were restored from backups under running clients. */
-    RESTORES("restores under running clients", 1),
+    RESTORES("restores under running clients", 150),
     /** All groups were bootstrapped again under running clients. */
-    NEW_BOOTSTRAPS("new bootstraps under running clients", 1),
+    NEW_BOOTSTRAPS("new bootstraps under running clients", 40),
     /** A minority was stopped after the groups had settled (L8). */
-    MINORITY_STOPS("minorities stopped after settling", 1),
+    MINORITY_STOPS("minorities stopped after settling", 1_000),
     /** A minority was stopped when health was clean, but the groups had not settled (L9). */
-    EARLY_MINORITY_STOPS("minorities stopped on clean health, before settling", 1),
+    EARLY_MINORITY_STOPS("minorities stopped on clean health, before settling", 800),
     /** A replica stopped its timers. */
     QUIESCED("replicas quiesced", 20_000),
     /** A replica restarted them. */

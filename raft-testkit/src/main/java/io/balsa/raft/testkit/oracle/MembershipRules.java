@@ -33,7 +33,9 @@ final class MembershipRules {
                 for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
                     MembershipRows.Row before = view.log.memberships().asOf(index - 1);
                     MembershipRows.Row after = view.log.memberships().asOf(index);
-                    if (before.index() > 0 || before.membership().contains(view.id)) { // who joins knows greeters only
+                    // A joining node knows only its seeds.
+                    boolean knowsBefore = before.index() > 0 || before.membership().contains(view.id);
+                    if (knowsBefore && !view.isForced(index)) {
                         requireOverlap(view, before.membership(), after);
                     }
                     if (asLeader && run.term() == ready.term()) {

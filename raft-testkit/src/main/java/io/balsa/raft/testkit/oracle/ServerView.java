@@ -98,6 +98,10 @@ final class ServerView {
         snapshots = new SnapshotRules(this, canon);
     }
 
+    boolean isForced(long index) {
+        return canon.isForced(index);
+    }
+
     boolean leads(long inTerm) {
         return isUp && role == RaftRole.LEADER && term == inTerm;
     }

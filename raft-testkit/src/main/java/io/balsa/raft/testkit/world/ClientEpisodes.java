@@ -29,7 +29,8 @@ final class ClientEpisodes {
         ClientEpisodes episodes = new ClientEpisodes(cluster);
         return List.of(
                 new Episode("dead clients", episodes::killClients),
-                new Episode("silent host", episodes::silenceHost));
+                new Episode("silent host", episodes::silenceHost),
+                new Episode("restore", () -> new RestoreEpisode(cluster).run()));
     }
 
     /** Jobs die with unacknowledged results, until they have exceeded a session quota. Living clients must still be served (L2). */
@@ -38,6 +39,7 @@ final class ClientEpisodes {
         SessionLimits limits = SimulatedGroup.SESSION_LIMITS;
         CheckedClient survivor = clients.connect(LONG_TIMEOUT);
         clients.insist("L2", "without faults", List.of(Demand.write(survivor, group)));
+        cluster.clientLinks.degrade(draws.chance(0.3) ? 0.08 : 0);
         int burst = draws.chance(0.7) ? limits.maxUnacknowledged() : 1;
         int jobs = Math.min(limits.maxSessions(), limits.maxUnacknowledgedInAll() / burst) + 2;
         int served = 0;
@@ -53,7 +55,6 @@ final class ClientEpisodes {
         if (burst == 1 ? served >= limits.maxSessions() : served >= limits.maxUnacknowledgedInAll()) {
             cluster.coverage.count(burst == 1 ? HostCounter.SESSION_QUOTAS : HostCounter.RESULT_QUOTAS);
         }
-        cluster.clientLinks.heal();
         clients.requireService("L2", "after " + jobs + " clients died", List.of(group));
         clients.insist("L2", "after " + jobs + " clients died", List.of(Demand.write(survivor, group)));
         survivor.kill();
@@ -88,7 +89,6 @@ final class ClientEpisodes {
                 Demand.write(writer, group),
                 Demand.read(reader, group),
                 new Demand(canceller, group, () -> cancelAfter(timeoutNanos, canceller.write(group)))));
-        cluster.clientLinks.heal();
         clients.insist("L2", "without faults", demands);
 
         SimulatedHost victim = group.awaitLeader(group.hosts).host;

@@ -99,8 +99,9 @@ final class HostClients {
                 () -> all.stream().allMatch(CheckedClient::isIdle));
     }
 
-    /** Makes all requests at once, and repeats each until it succeeds. */
+    /** Makes all requests at once, and repeats each until it succeeds. That is certain only once the links stop losing them. */
     void insist(String invariant, String situation, List<Demand> demands) {
+        cluster.clientLinks.degrade(0);
         List<CompletableFuture<?>> results = new ArrayList<>();
         demands.forEach(demand -> results.add(demand.request.get()));
         long end = cluster.world.nowNanos() + PATIENCE;

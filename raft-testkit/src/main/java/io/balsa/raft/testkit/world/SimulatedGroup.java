@@ -66,6 +66,11 @@ final class SimulatedGroup {
         history.onRestored(0);
     }
 
+    /** All replicas are lost, and one is about to start from a backup at this index and a forced membership. */
+    void forkHistory(long index) {
+        oracle = oracle.forkAt(index);
+    }
+
     /** The running replicas on these hosts. */
     List<SimulatedReplica> replicasOn(List<SimulatedHost> among) {
         List<SimulatedReplica> replicas = new ArrayList<>();
