@@ -10,6 +10,7 @@ import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,18 @@ class RaftSessionTest {
         assertThat(applied.index()).isEqualTo(2);
         assertThat(applied.term()).isEqualTo(SessionCluster.TERM);
         assertThat(applied.result()).isEqualTo(bytes("a"));
+    }
+
+    @Test
+    @DisplayName("does not take another client's result for that of its first attempt")
+    void refusesTheResultOfAnotherClient() {
+        RaftSession sameId = RaftSession.resume(cluster::propose, session.id(), 1, SessionRetry.never());
+        sameId.propose(bytes("a")).join();
+
+        assertThat(session.propose(bytes("a")))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(SequenceReusedException.class);
     }
 
     @Test

@@ -288,6 +288,9 @@ public final class KvApi {
 
     private <T> void read(KvReads<T> read, Request request) {
         Freshness freshness = Freshness.of(request.target());
+        if (freshness.minIndex() > 0) {
+            ClusterIdentity.check(request.exchange(), node, 0); // an index means nothing in another history
+        }
         CompletableFuture<T> future = node.read(
                 freshness.policy(), freshness.minIndex(), () -> read.query().apply(state));
         request.await(future, deadline, () -> {

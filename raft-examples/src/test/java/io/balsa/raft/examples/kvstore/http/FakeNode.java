@@ -72,6 +72,7 @@ public final class FakeNode implements RaftNode {
     private final AtomicLong lastIndex = new AtomicLong();
     private final AtomicReference<ReadPolicy> lastPolicy = new AtomicReference<>();
     private final AtomicLong lastMinIndex = new AtomicLong();
+    private volatile Optional<String> historyId = Optional.empty();
     private volatile Optional<RuntimeException> failure = Optional.empty();
     private volatile boolean hangs;
     private final AtomicLong pendingRequests = new AtomicLong();
@@ -288,6 +289,15 @@ public final class FakeNode implements RaftNode {
     @Override
     public NodeIdentity identity() {
         return new NodeIdentity("test", NodeId.of(1), 99);
+    }
+
+    @Override
+    public Optional<String> historyId() {
+        return historyId;
+    }
+
+    void historyId(String id) {
+        historyId = Optional.of(id);
     }
 
     @Override

@@ -141,6 +141,20 @@ class KvApiTest {
         assertThat(node.lastMinIndex()).isEqualTo(minIndex);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"000000000000000b, 200", "000000000000000a, 421"})
+    @DisplayName("waits for an index only in the history that the client names")
+    void checksTheHistoryOfAnIndex(String history, int status) throws Exception {
+        node.historyId("000000000000000b");
+        send("PUT", "/kv/a", new byte[] {1});
+
+        HttpRequest read = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/kv/a?minIndex=1"))
+                .header("Balsa-Cluster", "test/" + history)
+                .build();
+
+        assertThat(CLIENT.send(read, BodyHandlers.discarding()).statusCode()).isEqualTo(status);
+    }
+
     @Test
     @DisplayName("keeps keys apart that need percent-encoding")
     void decodesKeys() throws Exception {
