@@ -27,7 +27,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         DISK_STALLED,
         /** The node is quarantined; see {@link Divergence}. */
         DIVERGED,
-        /** The applied index is far behind the commit index. */
+        /** The applied index is far behind the commit index, or a snapshot is being restored or cannot be stored. */
         BEHIND,
         /** A peer has been silent too long. Reported by the leader. */
         PEER_SILENT,
@@ -42,7 +42,14 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** A member's address is unusable or overridden, or, while no leader is known, differs from the configured one. */
         ADDRESS,
         /** Sessions have nearly used up their shared limit on results, which library level 3 would reclaim. */
-        SESSIONS_FULL
+        SESSIONS_FULL,
+        /**
+         * The node lost entries or its disk, and takes no part in elections until it has caught up with a leader. The
+         * leader also reports a follower that lost its disk.
+         */
+        CANNOT_VOTE,
+        /** The stored log or snapshot is corrupt, and no new snapshot has replaced it yet. */
+        STORE_CORRUPT
     }
 
     /**

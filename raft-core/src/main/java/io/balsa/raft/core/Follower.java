@@ -11,6 +11,7 @@ import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.message.RepairReply;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Follower extends Role {
 
     private final ForwardedReads reads;
+    private final RepairBound repair;
     private @Nullable NodeId leader;
     private boolean leaderGone; // as far as this server can tell
     private long lastHeardNanos;
@@ -40,6 +42,7 @@ final class Follower extends Role {
         this.lastHeardNanos = core.nowNanos();
         this.electionDeadlineNanos = electionDeadlineNanos;
         this.reads = new ForwardedReads(core);
+        this.repair = new RepairBound(core);
     }
 
     @Override
@@ -208,8 +211,19 @@ final class Follower extends Role {
                 core.candidacy().leaseBoundNanos()));
         if (log.isMending()) {
             askForWhatWasLost(request.from());
+            repair.ask(request.from());
         }
         round = Math.max(round, request.round());
+    }
+
+    @Override
+    public void onRepairReply(RepairReply reply) {
+        repair.onReply(reply);
+    }
+
+    @Override
+    void onPersisted(long number) {
+        repair.finishIfReached();
     }
 
     /**

@@ -12,6 +12,8 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.Collection;
@@ -232,6 +234,11 @@ final class Leader extends Role {
     @Override
     public void onAppendEntriesRejected(AppendEntriesRejected reply) {
         replicator.onRejected(reply);
+    }
+
+    @Override
+    public void onRepairRequest(RepairRequest request) {
+        core.send(new RepairReply(core.currentTerm(), core.self(), request.from(), request.id(), log.lastIndex()));
     }
 
     @Override

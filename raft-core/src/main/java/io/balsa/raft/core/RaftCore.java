@@ -114,6 +114,7 @@ public final class RaftCore implements Input.Handler {
         snapshots.compact(role);
         return hardStateUnwritten
                 || log.hasUnwritten()
+                || log.hasUnwrittenRepairEnd()
                 || log.hasCommitted()
                 || !outbox.isEmpty()
                 || !snapshots.isEmpty();
@@ -130,6 +131,7 @@ public final class RaftCore implements Input.Handler {
                 number,
                 outbox.takeMessages(),
                 toWrite,
+                log.takeRepairEnd(),
                 log.takeUnwritten(number),
                 outbox.takeMessagesAfterSync(currentTerm()),
                 outbox.takeLoads(),
@@ -220,6 +222,11 @@ public final class RaftCore implements Input.Handler {
     /** Up to where the log is on this server's disk. */
     public long durableIndex() {
         return log.durableIndex();
+    }
+
+    /** Whether the log lost entries that no leader has replaced yet, so that this server takes no part in elections. */
+    public boolean isUnderRepair() {
+        return log.isMending();
     }
 
     /** Whether the timers are stopped: see {@link Input.Quiesced}. */

@@ -36,6 +36,7 @@ final class RaftLog {
     private long commitIndex;
     private long handedOutIndex;
     private LogPosition promised; // what the disk had before it was damaged, until it has that again; else ZERO
+    private boolean repairEndUnwritten;
 
     RaftLog(StoredState stored, long recentBytes) {
         terms = new TermTable(stored.base(), stored.last(), stored.termStarts());
@@ -81,6 +82,27 @@ final class RaftLog {
      */
     boolean isMending() {
         return !promised.equals(LogPosition.ZERO);
+    }
+
+    /** Whether the storage could not tell how far the log reached, so that any entry of the promised term may be lost. */
+    boolean isLossUnbounded() {
+        return promised.index() == Long.MAX_VALUE;
+    }
+
+    /** Ends a repair of unknown extent: see {@link RepairBound}. */
+    void finishRepair() {
+        promised = LogPosition.ZERO;
+        repairEndUnwritten = true;
+    }
+
+    boolean hasUnwrittenRepairEnd() {
+        return repairEndUnwritten;
+    }
+
+    boolean takeRepairEnd() {
+        boolean ended = repairEndUnwritten;
+        repairEndUnwritten = false;
+        return ended;
     }
 
     private void regain() {
@@ -267,10 +289,10 @@ final class RaftLog {
 
     /**
      * A snapshot is stored. If another server took it, the state machine here may still be on its way there, and needs the
-     * entries; but older snapshots may be gone from now on.
+     * entries; but older snapshots may be gone from now on. One at the same index has replaced the earlier file.
      */
     void snapshotStored(SnapshotInfo stored) {
-        if (snapshot.isEmpty() || stored.index() > snapshot.get().index()) {
+        if (snapshot.isEmpty() || stored.index() >= snapshot.get().index()) {
             snapshot = Optional.of(stored);
         }
     }

@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param number 1, 2, 3, …
  * @param messages to be sent at once
  * @param hardState to be written; empty if it is as before
+ * @param endsRepair whether the storage is to record that its log is complete again; written with {@code hardState}
  * @param entries to be written
  * @param messagesAfterSync to be sent when all that was to be written up to here is durable
  * @param loads to be made
@@ -41,6 +42,7 @@ public record Ready(
         long number,
         List<Message> messages,
         Optional<HardState> hardState,
+        boolean endsRepair,
         List<EntryRun> entries,
         List<AfterSync> messagesAfterSync,
         List<Load> loads,
@@ -88,6 +90,7 @@ public record Ready(
     /** Whether there is anything to write. */
     public boolean mustSync() {
         return hardState.isPresent()
+                || endsRepair
                 || !entries.isEmpty()
                 || snapshots.install().isPresent();
     }

@@ -13,6 +13,8 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
@@ -228,6 +230,12 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     @Override
     public void onReadReply(ReadReply reply) {}
+
+    @Override
+    public void onRepairRequest(RepairRequest request) {}
+
+    @Override
+    public void onRepairReply(RepairReply reply) {}
 
     @Override
     public void onInstallSnapshotReply(InstallSnapshotReply reply) {}

@@ -14,6 +14,8 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
@@ -105,4 +107,10 @@ final class StaleMessageAnswer implements Message.Handler {
     /** The index is still good, but its reader has given up this leader already. */
     @Override
     public void onReadReply(ReadReply reply) {}
+
+    @Override
+    public void onRepairRequest(RepairRequest request) {}
+
+    @Override
+    public void onRepairReply(RepairReply reply) {}
 }

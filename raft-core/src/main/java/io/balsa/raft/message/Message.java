@@ -15,6 +15,8 @@ public sealed interface Message
                 PreVoteReply,
                 ReadReply,
                 ReadRequest,
+                RepairReply,
+                RepairRequest,
                 TimeoutNow {
 
     /** The sender's current term. */
@@ -73,6 +75,12 @@ public sealed interface Message
 
         /** A leader wants the receiver to lead. */
         void onTimeoutNow(TimeoutNow request);
+
+        /** A follower under repair asks where the leader's log ends. */
+        void onRepairRequest(RepairRequest request);
+
+        /** The answer to {@link #onRepairRequest}. */
+        void onRepairReply(RepairReply reply);
 
         /** Something that does not concern the core. */
         void onNodeMessage(NodeMessage message);

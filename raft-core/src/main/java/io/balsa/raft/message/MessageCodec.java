@@ -57,6 +57,8 @@ public final class MessageCodec {
     private static final byte INSTALL_SNAPSHOT = 12;
     private static final byte INSTALL_SNAPSHOT_REPLY = 13;
     private static final byte TIMEOUT_NOW = 14;
+    private static final byte REPAIR_REQUEST = 15;
+    private static final byte REPAIR_REPLY = 16;
 
     private MessageCodec() {}
 
@@ -131,6 +133,8 @@ public final class MessageCodec {
             case INSTALL_SNAPSHOT_REPLY ->
                 new InstallSnapshotReply(term, from, to, position(in), notNegative(in.getLong()));
             case TIMEOUT_NOW -> new TimeoutNow(term, from, to);
+            case REPAIR_REQUEST -> new RepairRequest(term, from, to, in.getLong());
+            case REPAIR_REPLY -> new RepairReply(term, from, to, in.getLong(), notNegative(in.getLong()));
             default -> NodeMessageCodec.decode(kind, term, from, to, in);
         };
         if (in.hasRemaining()) {
@@ -334,6 +338,16 @@ public final class MessageCodec {
         @Override
         public void onTimeoutNow(TimeoutNow request) {
             done(header(TIMEOUT_NOW, request, 0));
+        }
+
+        @Override
+        public void onRepairRequest(RepairRequest request) {
+            done(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
+        }
+
+        @Override
+        public void onRepairReply(RepairReply reply) {
+            done(header(REPAIR_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.lastIndex()));
         }
 
         @Override

@@ -9,6 +9,7 @@
  *   <tr><td>AppendEntries, …Accepted, …Rejected</td><td>leader</td><td>everybody</td><td>section 3.5</td></tr>
  *   <tr><td>Heartbeat, HeartbeatReply</td><td>leader</td><td>everybody</td><td>section 3.4, 6.4</td></tr>
  *   <tr><td>ReadRequest, ReadReply</td><td>follower</td><td>leader</td><td>section 6.4</td></tr>
+ *   <tr><td>RepairRequest, RepairReply</td><td>follower</td><td>leader</td><td>ADR 30</td></tr>
  *   <tr><td>ForwardedProposal, ForwardedResult, ForwardedFailure</td><td>follower</td><td>leader</td>
  *       <td>ours, beside Raft</td></tr>
  * </table>

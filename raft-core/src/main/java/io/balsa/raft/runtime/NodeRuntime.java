@@ -574,7 +574,7 @@ public final class NodeRuntime implements RaftNode {
                         meter.queues(status(), node.pendingBytes(), node.waitingReads()),
                         members(),
                         divergences(),
-                        node.peerProblems(),
+                        node.problems(),
                         seams.hosting().flatMap(Hosting::stall));
     }
 

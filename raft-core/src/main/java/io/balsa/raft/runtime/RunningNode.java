@@ -56,6 +56,7 @@ import io.balsa.raft.runtime.divergence.DivergenceLog;
 import io.balsa.raft.runtime.divergence.DivergenceWatch;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.runtime.health.StoreChecks;
 import io.balsa.raft.runtime.health.Watchdog;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.HistoryGate;
@@ -84,6 +85,7 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +95,6 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -503,10 +504,17 @@ public final class RunningNode implements Transport.Receiver {
         return future;
     }
 
-    /** Peers that were recently refused for their history or levels, and limits that the library level cannot relieve. */
-    List<RaftHealth.Problem> peerProblems() {
-        return Stream.concat(features.gate().problems().stream(), replicated.problems().stream())
-                .toList();
+    /** The problems of the store and the sessions, and peers that were recently refused for their history or levels. */
+    List<RaftHealth.Problem> problems() {
+        List<RaftHealth.Problem> problems = new ArrayList<>(features.gate().problems());
+        problems.addAll(replicated.problems());
+        StoreChecks store = new StoreChecks(
+                status.isUnderRepair(),
+                members.wiped(identity.storeId()),
+                publisher.corruption(),
+                publisher.receiveFailure(status().commitIndex()));
+        problems.addAll(store.problems());
+        return problems;
     }
 
     void batching(BatchConfig config) {

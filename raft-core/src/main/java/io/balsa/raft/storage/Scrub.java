@@ -26,7 +26,7 @@ public record Scrub(long pauseNanos, Optional<Damage> damage) {
      *
      * @param finding a description for operators
      * @param lastIndex a snapshot up to this index makes the corrupt data obsolete; 0 if a snapshot is corrupt, which
-     *     any newer one replaces
+     *     any newer one replaces, or one committed again at the same position
      */
     public record Damage(String finding, long lastIndex) {
 

@@ -48,6 +48,16 @@ public interface Storage extends AutoCloseable {
     default void discardOnOpen(long storeId) {}
 
     /**
+     * Records that the synced log replaces everything that corruption destroyed, so that later calls of {@link #open} report
+     * its last entry as {@link StoredState#promised}. Called on the log thread, possibly more than once, and only if the
+     * promised index was {@link Long#MAX_VALUE}. Durable when the next {@link #sync} returns. The default does nothing, so
+     * the node repeats the repair after each restart until its log has an entry of a later term.
+     *
+     * @throws StorageException on failure; the server stops
+     */
+    default void finishRepair() {}
+
+    /**
      * Writes term and vote atomically. Durable when the next {@link #sync} returns, and no later than any entry
      * appended afterwards.
      *
@@ -81,9 +91,10 @@ public interface Storage extends AutoCloseable {
     /**
      * Checks that a restart would still find this store. Writes and syncs to an open file succeed even after its directory
      * was deleted or replaced, so they do not reveal the loss. The node calls this about once a second, also when idle,
-     * and possibly while other methods run. It must be cheap and must not write. The default does nothing.
+     * after a snapshot has failed, and possibly while other methods run. It must be cheap and must not write. The default does nothing.
      *
-     * @throws StorageException if the store was deleted or replaced; the server stops
+     * @throws StorageException if the store was deleted or replaced, or an earlier failure made it unusable; the server
+     *     stops
      */
     default void checkIntact() {}
 

@@ -156,6 +156,16 @@ public final class TestDisk {
         memberships.removeIf(entry -> entry.index() >= fromIndex);
     }
 
+    /** The same, where nothing shows how far the log reached. */
+    public void loseUnknown(long fromIndex) {
+        lose(fromIndex);
+        promised = Optional.of(new LogPosition(Long.MAX_VALUE, hardState.currentTerm()));
+    }
+
+    void finishRepair() {
+        promised = Optional.empty();
+    }
+
     private LogPosition last() {
         return entries.isEmpty() ? base : entries.get(entries.size() - 1).position();
     }

@@ -122,6 +122,12 @@ public final class TestServer {
         restarts(seed);
     }
 
+    /** The same, where nothing shows how far the log reached. */
+    public void losesUnknownTail(long fromIndex, long seed) {
+        durable.loseUnknown(fromIndex);
+        restarts(seed);
+    }
+
     // --- what the runtime does ---
 
     /** Takes what is to be done, and does what need not wait for the disk. */
@@ -145,6 +151,9 @@ public final class TestServer {
     private static void write(Ready ready, TestDisk disk) {
         ready.snapshots().install().ifPresent(disk::install);
         ready.hardState().ifPresent(disk::write);
+        if (ready.endsRepair()) {
+            disk.finishRepair();
+        }
         ready.entries().forEach(disk::write);
         disk.compactTo(ready.snapshots().compactTo());
     }

@@ -14,6 +14,8 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
@@ -156,6 +158,16 @@ final class Words implements Message.Handler, Notice.Handler {
     @Override
     public void onReadReply(ReadReply reply) {
         words = "read index=" + reply.index();
+    }
+
+    @Override
+    public void onRepairRequest(RepairRequest request) {
+        words = "repair?";
+    }
+
+    @Override
+    public void onRepairReply(RepairReply reply) {
+        words = "repair last=" + reply.lastIndex();
     }
 
     @Override

@@ -73,6 +73,9 @@ class MessageCodecTest {
                 Arguments.of(new ReadRequest(5, ONE, TWO, -3), "010a" + HEADER_REST + "fffffffffffffffd"),
                 Arguments.of(
                         new ReadReply(5, ONE, TWO, -3, 7), "010b" + HEADER_REST + "fffffffffffffffd0000000000000007"),
+                Arguments.of(new RepairRequest(5, ONE, TWO, -3), "010f" + HEADER_REST + "fffffffffffffffd"),
+                Arguments.of(
+                        new RepairReply(5, ONE, TWO, -3, 7), "0110" + HEADER_REST + "fffffffffffffffd0000000000000007"),
                 Arguments.of(
                         new InstallSnapshot(
                                 5, ONE, TWO, SNAPSHOT, 16, SnapshotBytes.of(ByteBuffer.wrap(new byte[] {1, 2, 3}))),

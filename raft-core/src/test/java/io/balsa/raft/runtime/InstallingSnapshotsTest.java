@@ -110,6 +110,32 @@ class InstallingSnapshotsTest {
     }
 
     @Test
+    @DisplayName("that cannot be stored shows in health until it can")
+    void failureShowsInHealth() {
+        node.storage.fail("receive");
+        install();
+        assertThat(node.node.health().problems())
+                .anyMatch(problem -> problem.sentence().contains("cannot be stored: the disk is broken"));
+
+        node.storage.fail("nothing");
+        later(Duration.ofSeconds(1));
+        install();
+
+        assertThat(node.node.health().problems()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("that leaves the storage unusable stops the node at once")
+    void unusableStorageStopsTheNode() {
+        node.storage.fail("commit");
+        node.storage.deleted = true;
+
+        install();
+
+        assertThat(node.node.health().live()).isFalse();
+    }
+
+    @Test
     @DisplayName("does not let the apply agent load a replaced entry that is still on the disk")
     void loadsNoReplacedEntry() {
         node.close();

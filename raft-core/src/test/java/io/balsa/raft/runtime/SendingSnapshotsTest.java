@@ -7,6 +7,7 @@ import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
@@ -156,6 +157,21 @@ class SendingSnapshotsTest {
 
         assertThat(leader.status().isLeader()).isTrue();
         assertThat(pieces()).anyMatch(piece -> piece.data().size() > 0);
+    }
+
+    @Test
+    @DisplayName("replaces a snapshot that cannot be read although nothing was applied since, and reports it until then")
+    void replacesAnUnreadableSnapshot() {
+        leader.storage.fail("piece at");
+        leader.trace.clear();
+        leader.transport.receive(new InstallSnapshotReply(leader.status().term(), THREE, ONE, snapshot.last(), 0));
+        List.of("consensus", "load").forEach(leader.agents::step);
+        assertThat(leader.node.health().has(RaftHealth.Kind.STORE_CORRUPT)).isTrue();
+
+        leader.agents.runAll();
+
+        assertThat(leader.trace).containsOnlyOnce("begin snapshot " + snapshot.last());
+        assertThat(leader.node.health().has(RaftHealth.Kind.STORE_CORRUPT)).isFalse();
     }
 
     @Test

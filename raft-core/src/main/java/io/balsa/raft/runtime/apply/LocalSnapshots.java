@@ -79,6 +79,11 @@ public final class LocalSnapshots {
         return position.index() > publisher.newestIndex();
     }
 
+    /** An idle group has no new entries, so it replaces a corrupt snapshot with one at the same index. */
+    private boolean canReplace(AppliedPosition position) {
+        return publisher.isReplacementWanted() && position.index() > 0 && position.index() == publisher.newestIndex();
+    }
+
     /** Takes a snapshot on request. One for a {@code backup} file is written there, and not to the storage. */
     void request(
             AppliedPosition position,
@@ -90,7 +95,7 @@ public final class LocalSnapshots {
             completer.fail(future, new NodeStoppedException("the node has stopped"));
         } else if (underWay || restoring) {
             refuse(future, ChangeRefusal.SNAPSHOT_IN_PROGRESS);
-        } else if (!hasNewEntries(position) || !position.knowsMembership()) {
+        } else if (!(hasNewEntries(position) || canReplace(position)) || !position.knowsMembership()) {
             refuse(future, ChangeRefusal.NOTHING_TO_SNAPSHOT);
         } else {
             take(position, applyThread, backup, future);

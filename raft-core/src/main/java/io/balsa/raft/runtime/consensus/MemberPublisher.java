@@ -101,6 +101,24 @@ public final class MemberPublisher {
         return members;
     }
 
+    /**
+     * The voters that lost their disks: this node, and on a leader its followers. The membership lists such a voter with its
+     * old store, and then as a learner with its new one until it has caught up (ADR 25).
+     */
+    public List<NodeId> wiped(long ownStoreId) {
+        View now = view;
+        SortedMap<NodeId, Long> stores = new TreeMap<>(Map.of(self, ownStoreId));
+        now.followers.forEach((id, follower) -> stores.put(id, follower.storeId()));
+        List<NodeId> wiped = new ArrayList<>();
+        stores.forEach((id, store) -> {
+            long listed = now.membership.storeOf(id);
+            if (listed != 0 && (!now.membership.isVoter(id) || (store != 0 && store != listed))) {
+                wiped.add(id);
+            }
+        });
+        return wiped;
+    }
+
     private MemberStatus statusOf(Member member, View now, Optional<Duration> hostContact) {
         PeerProgress follower = now.followers.get(member.id());
         boolean own = member.id().equals(self);

@@ -15,16 +15,25 @@ public final class StatusPublisher {
     private final LongSupplier appliedIndex;
     private boolean diskFull; // the consensus agent's
     private volatile RaftStatus published; // but for the applied index
+    private volatile boolean underRepair;
 
     public StatusPublisher(NodeIdentity identity, RaftCore core, Peers peers, LongSupplier appliedIndex) {
         this.identity = identity;
         this.peers = peers;
         this.appliedIndex = appliedIndex;
         this.published = capture(core);
+        this.underRepair = core.isUnderRepair();
     }
 
     void publish(RaftCore core) {
         published = capture(core);
+        if (underRepair) { // a repair begins only at startup
+            underRepair = core.isUnderRepair();
+        }
+    }
+
+    public boolean isUnderRepair() {
+        return underRepair;
     }
 
     void onDiskSpace(RaftCore core, boolean available) {

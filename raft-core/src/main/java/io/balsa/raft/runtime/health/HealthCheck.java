@@ -41,10 +41,10 @@ public final class HealthCheck {
             RaftMetrics.Queues queues,
             List<MemberStatus> members,
             List<Divergence> divergences,
-            List<Problem> refusedPeers,
+            List<Problem> known,
             Optional<String> hostStall) {
         hostStall.ifPresent(stall -> report(Kind.STALLED, stall));
-        problems.addAll(refusedPeers);
+        problems.addAll(known);
         if (status.leader().isEmpty()) {
             report(Kind.NO_LEADER, "this server knows no leader");
         }

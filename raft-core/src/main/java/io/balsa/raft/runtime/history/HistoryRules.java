@@ -9,6 +9,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.message.RepairReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
@@ -134,6 +135,7 @@ final class HistoryRules {
                 || message instanceof RequestVote
                 || message instanceof TimeoutNow
                 || message instanceof ReadReply
+                || message instanceof RepairReply
                 || message instanceof ForwardedResult
                 || message instanceof StateDiverged;
     }

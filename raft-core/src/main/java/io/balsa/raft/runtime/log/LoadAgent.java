@@ -73,7 +73,11 @@ public final class LoadAgent extends AbstractAgent {
                 .orElse(Long.MAX_VALUE / 4);
         this.nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
         this.scrubber = new Scrubber(publisher, storage, clock, snapshot);
-        this.chunks = new SnapshotChunkReader(storage);
+        this.chunks = new SnapshotChunkReader(storage, (unreadable, failure) -> {
+            if (publisher.onUnreadable(unreadable, failure)) {
+                snapshot.run();
+            }
+        });
     }
 
     /**

@@ -34,6 +34,7 @@ public final class LogAgent extends AbstractAgent {
     private record Write(
             long number,
             Optional<HardState> hardState,
+            boolean endsRepair,
             SnapshotWork snapshots,
             List<EntryRun> entries,
             List<AfterSync> messagesAfterSync,
@@ -46,7 +47,7 @@ public final class LogAgent extends AbstractAgent {
         /** The part to retry. Repeating its hard state and snapshot is harmless. */
         Write from(int run) {
             return new Write(
-                    number, hardState, snapshots, entries.subList(run, entries.size()), messagesAfterSync, mustSync);
+                    number, hardState, endsRepair, snapshots, entries.subList(run, entries.size()), messagesAfterSync, mustSync);
         }
 
         /** The part that was written. It has no number, because it is not reported yet. */
@@ -54,6 +55,7 @@ public final class LogAgent extends AbstractAgent {
             return new Write(
                     0,
                     hardState,
+                    endsRepair,
                     new SnapshotWork(Optional.empty(), snapshots.install(), 0),
                     entries.subList(0, run),
                     List.of(),
@@ -98,6 +100,7 @@ public final class LogAgent extends AbstractAgent {
         writes.put(new Write(
                 ready.number(),
                 ready.hardState(),
+                ready.endsRepair(),
                 ready.snapshots(),
                 ready.entries(),
                 ready.messagesAfterSync(),
@@ -193,6 +196,9 @@ public final class LogAgent extends AbstractAgent {
         try {
             if (write.hardState.isPresent()) {
                 storage.writeHardState(write.hardState.get());
+            }
+            if (write.endsRepair) {
+                storage.finishRepair();
             }
             if (write.snapshots.install().isPresent()) {
                 storage.installSnapshot(write.snapshots.install().get());

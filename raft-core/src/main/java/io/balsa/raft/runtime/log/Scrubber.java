@@ -45,6 +45,8 @@ final class Scrubber {
         if (!reported.equals(damage.finding())) {
             reported = damage.finding();
             publisher.onCorruption(reported, damage.lastIndex());
+        } else if (damage.lastIndex() == 0) {
+            publisher.wantReplacement(); // the replacement may be corrupt in the same place
         }
         snapshot.run();
     }

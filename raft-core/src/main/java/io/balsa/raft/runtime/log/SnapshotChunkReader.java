@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +22,12 @@ final class SnapshotChunkReader {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private final Storage storage;
+    private final BiConsumer<SnapshotInfo, StorageException> onFailure;
     private final SortedMap<NodeId, SnapshotSource> open = new TreeMap<>();
 
-    SnapshotChunkReader(Storage storage) {
+    SnapshotChunkReader(Storage storage, BiConsumer<SnapshotInfo, StorageException> onFailure) {
         this.storage = storage;
+        this.onFailure = onFailure;
     }
 
     boolean isEmpty() {
@@ -50,6 +53,7 @@ final class SnapshotChunkReader {
         } catch (StorageException e) {
             LOG.warn("cannot read a chunk of the {} for {}: {}", chunk.snapshot(), chunk.follower(), e.toString());
             close(chunk.follower());
+            onFailure.accept(chunk.snapshot(), e);
             return Optional.empty();
         }
     }

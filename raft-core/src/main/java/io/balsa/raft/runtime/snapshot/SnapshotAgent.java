@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * Writes local snapshots, received chunks and exports. They share a thread because the storage allows one open sink. A
- * disk error fails the snapshot, not the node.
+ * disk error fails only the snapshot, unless it leaves the storage unusable.
  */
 public final class SnapshotAgent extends AbstractAgent {
 
@@ -109,7 +109,11 @@ public final class SnapshotAgent extends AbstractAgent {
         int work = receiver.work();
         for (Capture capture : captures.takeAll()) {
             receiver.pause();
-            capture.whenDone.accept(writeOrReport(capture));
+            Result result = writeOrReport(capture);
+            capture.whenDone.accept(result);
+            if (result.failure.isPresent() && !cancelled) {
+                storage.checkIntact(); // no retry can succeed after a failed sync, so the node stops
+            }
             work++;
         }
         return work + exportSome();

@@ -16,7 +16,13 @@ public final class SnapshotPublisher {
     private volatile Optional<SnapshotInfo> newest;
     private volatile boolean publishing;
     private volatile long corruptIndex; // written by the load agent only
+    private volatile Optional<String> scrubFinding = Optional.empty();
+    private volatile Optional<String> readFailure = Optional.empty(); // of the newest snapshot
+    private volatile Optional<ReceiveFailure> receiveFailure = Optional.empty();
+    private volatile boolean replacementWanted;
     private volatile Runnable whenPublished = () -> {};
+
+    private record ReceiveFailure(long index, String sentence) {}
 
     public SnapshotPublisher(NodeIdentity identity, Optional<SnapshotInfo> stored) {
         this.identity = identity;
@@ -53,6 +59,8 @@ public final class SnapshotPublisher {
             SnapshotInfo snapshot = sink.commit();
             if (snapshot.index() >= newestIndex()) {
                 newest = Optional.of(snapshot);
+                replacementWanted = false;
+                readFailure = Optional.empty();
             }
             return snapshot;
         } finally {
@@ -84,6 +92,8 @@ public final class SnapshotPublisher {
     /** Records corruption that a snapshot up to this index would replace. */
     public void onCorruption(String finding, long lastIndex) {
         corruptIndex = Math.max(corruptIndex, lastIndex);
+        scrubFinding = Optional.of(finding);
+        replacementWanted = true;
         LOG.error(
                 "node={} cluster={} the store is corrupt: {}; taking a snapshot to replace the corrupt data",
                 identity.node().value(),
@@ -92,7 +102,46 @@ public final class SnapshotPublisher {
     }
 
     public void onRepaired(String finding) {
+        scrubFinding = Optional.empty();
         LOG.info("node={} cluster={} the store is repaired: {}", identity.node().value(), identity.cluster(), finding);
+    }
+
+    /** Records that a follower's snapshot could not be read. Returns whether it is the newest, which must be replaced. */
+    public boolean onUnreadable(SnapshotInfo snapshot, Exception reason) {
+        if (!newest.equals(Optional.of(snapshot))) {
+            return false;
+        }
+        readFailure = Optional.of("the " + snapshot + " cannot be read: " + reason.getMessage());
+        replacementWanted = true;
+        return true;
+    }
+
+    /** Asks for the newest snapshot to be taken again even if nothing was applied since. */
+    public void wantReplacement() {
+        replacementWanted = true;
+    }
+
+    public boolean isReplacementWanted() {
+        return replacementWanted;
+    }
+
+    /** The corruption that no snapshot has replaced yet. */
+    public Optional<String> corruption() {
+        return scrubFinding.or(() -> readFailure);
+    }
+
+    /** Logs the first failure to store each snapshot. */
+    void onReceiveFailed(SnapshotInfo snapshot, Exception reason) {
+        if (receiveFailure.filter(earlier -> earlier.index == snapshot.index()).isEmpty()) {
+            logFailure("store the leader's " + snapshot + " (will retry)", reason);
+        }
+        receiveFailure = Optional.of(
+                new ReceiveFailure(snapshot.index(), "the leader's snapshot cannot be stored: " + reason.getMessage()));
+    }
+
+    /** Why this node lacks a snapshot that it was sent; empty once it has caught up in any way. */
+    public Optional<String> receiveFailure(long commitIndex) {
+        return receiveFailure.filter(failure -> failure.index > commitIndex).map(ReceiveFailure::sentence);
     }
 
     /** The index to compact through to remove known corruption; 0 if there is none. */

@@ -32,7 +32,6 @@ public final class SnapshotReceiver {
     private Optional<Receiving> receiving = Optional.empty();
     private Optional<Input> delayedReply = Optional.empty();
     private long replyNanos;
-    private boolean failed;
 
     private record Receiving(SnapshotInfo snapshot, SnapshotSink sink) {}
 
@@ -88,16 +87,13 @@ public final class SnapshotReceiver {
             }
             offset = sink.position();
             consensus.accept(offset == snapshot.sizeBytes() ? commit(sink) : new Input.PieceStored(snapshot, offset));
-            failed = false;
         } catch (DamagedSnapshotException e) {
             publisher.logFailure("verify a received snapshot (restarting the transfer)", e);
             pause();
             delayReply(new Input.PieceStored(snapshot, 0));
         } catch (StorageException e) {
-            if (!failed) {
-                publisher.logFailure("store a chunk of the " + snapshot + " (will retry)", e);
-            }
-            failed = true;
+            storage.checkIntact(); // no retry can succeed after a failed sync, so the node stops
+            publisher.onReceiveFailed(snapshot, e);
             pause();
             delayReply(new Input.PieceStored(snapshot, offset));
         }

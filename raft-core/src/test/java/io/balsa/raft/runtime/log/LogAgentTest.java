@@ -82,6 +82,7 @@ class LogAgentTest {
                 number,
                 List.of(),
                 hardState,
+                false,
                 entries,
                 List.of(messages),
                 List.of(),

@@ -174,6 +174,16 @@ public final class FileStorage implements Storage {
         }
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Durable when this returns. The files that the repair set aside are deleted at the next start.
+     */
+    @Override
+    public void finishRepair() {
+        write("the end of the repair", store -> MendingFile.delete(disk));
+    }
+
     @Override
     public void sync() {
         write("the log", OpenStore::sync);
@@ -307,7 +317,6 @@ public final class FileStorage implements Storage {
     private void write(String what, Write write) {
         OpenStore opened = requireOpen();
         try {
-            opened.snapshots().requireSoundDirectory();
             write.to(opened);
         } catch (NoRoomException e) {
             throw new StorageFullException("no disk space for " + what + " in " + disk + ": " + reasonOf(e), e);
@@ -330,6 +339,7 @@ public final class FileStorage implements Storage {
         if (opened == null) {
             throw new IllegalStateException("the store in " + disk + " was not opened");
         }
+        opened.snapshots().requireUsable();
         return opened;
     }
 

@@ -30,7 +30,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
 
     private record Opened(GroupIndex index, Snapshots snapshots) {}
 
-    private record CorruptSnapshot(LogPosition last, String finding) {}
+    private record CorruptSnapshot(long generation, String finding) {}
 
     private final SharedStore store;
     private final int id;
@@ -99,15 +99,20 @@ final class GroupStorage implements Storage, Snapshots.Owner {
     @Override
     public void writeHardState(HardState hardState) {
         Objects.requireNonNull(hardState, "hardState");
-        GroupIndex index = requireWritable().index;
+        GroupIndex index = requireOpen().index;
         if (!hardState.equals(store.catalog.entry(id).hardState())) {
             store.writer.require(index.update(entry -> entry.withHardState(hardState)));
         }
     }
 
     @Override
+    public void finishRepair() {
+        store.writer.require(requireOpen().index.update(entry -> entry.withPromised(LogPosition.ZERO)));
+    }
+
+    @Override
     public void append(EntryRun run) {
-        GroupIndex index = requireWritable().index;
+        GroupIndex index = requireOpen().index;
         if (run.firstIndex() > index.lastIndex() + 1) {
             throw new IllegalArgumentException(
                     "the log ends at " + index.lastIndex() + ", so " + run + " would leave a gap");
@@ -133,7 +138,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public void sync() {
-        requireWritable();
+        requireOpen();
         store.writer.sync();
     }
 
@@ -204,7 +209,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public void installSnapshot(SnapshotInfo snapshot) {
-        Opened group = requireWritable();
+        Opened group = requireOpen();
         if (!group.snapshots.has(snapshot.last())) {
             throw new IllegalArgumentException("there is no " + snapshot + " to install");
         }
@@ -218,7 +223,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public void compact(long index) {
-        Opened group = requireWritable();
+        Opened group = requireOpen();
         long covered = group.snapshots.coveredIndex();
         if (index > covered || index > group.index.lastIndex()) {
             throw new IllegalArgumentException("entries up to " + index + " are still needed: the log ends at "
@@ -254,19 +259,24 @@ final class GroupStorage implements Storage, Snapshots.Owner {
                     run.get().last()));
         }
         CorruptSnapshot snapshot = corruptSnapshot;
-        return snapshot != null && group.snapshots.isNewest(snapshot.last)
+        return snapshot != null && group.snapshots.generation() == snapshot.generation
                 ? Optional.of(new Scrub.Damage(snapshot.finding, 0))
                 : Optional.empty();
     }
 
-    void onCorruptSnapshot(LogPosition last, String finding) {
-        corruptSnapshot = new CorruptSnapshot(last, finding);
+    void onCorruptSnapshot(long generation, String finding) {
+        corruptSnapshot = new CorruptSnapshot(generation, finding);
         store.suspects.add(id);
     }
 
-    /** A snapshot may be replaced by one with the same position. */
+    /** A read error may have been transient. */
     void onIntactSnapshot() {
         corruptSnapshot = null;
+    }
+
+    long snapshotGeneration() {
+        Opened group = opened;
+        return group == null ? 0 : group.snapshots.generation();
     }
 
     Optional<LogPosition> newestSnapshot() {
@@ -283,16 +293,6 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         // Every release that reads a shared store reads file sets.
     }
 
-    private Opened requireWritable() {
-        Opened group = requireOpen();
-        try {
-            group.snapshots.requireSoundDirectory();
-        } catch (IOException e) {
-            throw store.failure("write group " + id, e);
-        }
-        return group;
-    }
-
     private Opened requireOpen() {
         store.parts.latch().check();
         Opened group = opened;
@@ -302,6 +302,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         if (closed.get()) {
             throw new StorageException(this + " is closed");
         }
+        group.snapshots.requireUsable();
         return group;
     }
 

@@ -72,6 +72,14 @@ record MendingFile(LogPosition promised, Phase phase) {
         disk.syncDirectory();
     }
 
+    /** Deletes the file durably, if it is there. */
+    static void delete(Disk disk) throws IOException {
+        if (disk.list().contains(FileNames.MENDING)) {
+            disk.delete(FileNames.MENDING);
+            disk.syncDirectory();
+        }
+    }
+
     private static Optional<MendingFile> decode(ByteBuffer block, NodeIdentity identity) {
         if (block.limit() != BYTES
                 || !FileStamp.isSound(block, FileStamp.MENDING_MAGIC)

@@ -37,6 +37,7 @@ final class Scrubber implements Closeable {
     private int chain;
     private @Nullable SnapshotSource snapshot; // that is being read
     private long position;
+    private long generation; // of the snapshots when this one was chosen
     private boolean snapshotRead; // in this round, or is being read
     private Optional<Found> found = Optional.empty();
 
@@ -61,12 +62,12 @@ final class Scrubber implements Closeable {
         }
         long read = segment == null && snapshot == null ? beginNext() : readSome();
         long pause = read == 0 ? ROUND_PAUSE_NANOS : TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
-        return found.isPresent() ? told() : new Scrub(pause, Optional.empty());
+        return isStillThere() ? told() : new Scrub(pause, Optional.empty());
     }
 
     private boolean isStillThere() {
         found = found.filter(damaged ->
-                damaged.snapshot().map(snapshots::isNewest).orElseGet(() -> log.hasSegment(damaged.segment)));
+                damaged.snapshot.isPresent() ? generation == snapshots.generation() : log.hasSegment(damaged.segment));
         return found.isPresent();
     }
 
@@ -82,6 +83,7 @@ final class Scrubber implements Closeable {
             base = segments.remove();
             return open();
         }
+        generation = snapshots.generation();
         Optional<LogPosition> newest = snapshotRead ? Optional.empty() : snapshots.newest();
         snapshotRead = newest.isPresent();
         if (newest.isPresent()) {

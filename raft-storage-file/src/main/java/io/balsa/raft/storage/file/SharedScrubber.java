@@ -31,6 +31,7 @@ final class SharedScrubber implements Closeable {
     private @Nullable SnapshotSource snapshot;
     private @Nullable GroupStorage snapshotOwner;
     private long position;
+    private long generation; // of the group's snapshots when this one was chosen
     private long catalogDueNanos; // counts the pauses down
 
     SharedScrubber(SharedStore store) {
@@ -120,6 +121,9 @@ final class SharedScrubber implements Closeable {
     /** A failure concerns only the snapshot's group, which replaces the snapshot. */
     private void readSnapshot(int id) {
         GroupStorage group = snapshotOwner == null ? store.views.get(id) : snapshotOwner;
+        if (snapshot == null && group != null) {
+            generation = group.snapshotGeneration();
+        }
         Optional<LogPosition> last = snapshot != null
                 ? Optional.of(snapshot.info().last())
                 : Optional.ofNullable(group).flatMap(GroupStorage::newestSnapshot);
@@ -131,7 +135,7 @@ final class SharedScrubber implements Closeable {
                 group.onIntactSnapshot();
             } catch (StorageException e) {
                 group.onCorruptSnapshot(
-                        last.get(),
+                        generation,
                         e instanceof CorruptionException corrupt ? corrupt.finding() : String.valueOf(e.getMessage()));
             }
         }

@@ -44,6 +44,7 @@ final class Snapshots implements Closeable {
     private final NavigableSet<LogPosition> published = new TreeSet<>(BY_AGE);
     private @Nullable SnapshotDraft draft;
     private boolean closed;
+    private long generation;
     private boolean foundPooled;
     private boolean foundCorrupt; // since the newest one was published
     private volatile @Nullable IOException directoryFailure;
@@ -72,6 +73,11 @@ final class Snapshots implements Closeable {
     /** The newest one. */
     synchronized Optional<LogPosition> newest() {
         return published.isEmpty() ? Optional.empty() : Optional.of(published.last());
+    }
+
+    /** Changes whenever a snapshot is published, which may replace one at the same position. */
+    synchronized long generation() {
+        return generation;
     }
 
     /** Whether there is none that is newer. */
@@ -197,6 +203,7 @@ final class Snapshots implements Closeable {
         syncDirectory();
         published.add(info.last());
         foundCorrupt = false;
+        generation++;
         deleteOld();
         collect();
     }
@@ -239,8 +246,16 @@ final class Snapshots implements Closeable {
         return directoryFailure == null;
     }
 
-    /** Makes sure of it. */
-    void requireSoundDirectory() throws IOException {
+    /** Fails every call on the store after a failed directory sync, so that its node stops. */
+    void requireUsable() {
+        try {
+            requireSoundDirectory();
+        } catch (IOException e) {
+            throw new StorageException("the store in " + disk + " can no longer be used: " + e.getMessage(), e);
+        }
+    }
+
+    private void requireSoundDirectory() throws IOException {
         IOException failed = directoryFailure;
         if (failed != null) {
             throw new IOException("directory sync failed for a new snapshot: " + failed.getMessage(), failed);

@@ -313,6 +313,25 @@ class MendedStoreTest {
     }
 
     @Test
+    @DisplayName("remembers that a repair of unknown extent has ended, and then deletes what it set aside")
+    void finishedRepair() {
+        FaultyDisk disk = store();
+        flip(disk, secondSegment(disk), 20);
+        open(storage(disk));
+        FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
+        flip(crashed, FileNames.MENDING, 100);
+        FileStorage storage = storage(crashed);
+        assertThat(open(storage).promised().index()).isEqualTo(Long.MAX_VALUE);
+
+        storage.finishRepair();
+        FaultyDisk restarted = crashed.crash(Crash.LOSE_ALL, new Random(0));
+
+        StoredState found = open(storage(restarted));
+        assertThat(found.promised()).isEqualTo(found.last());
+        assertThat(restarted.contents().keySet()).noneMatch(FileNames::isSetAside);
+    }
+
+    @Test
     @DisplayName("is not opened if nobody else could give back what it lost")
     void alone() {
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));

@@ -19,6 +19,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,10 @@ class ScrubbedNodeTest {
         }
     }
 
+    private static Object fileKey(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    }
+
     private static void flip(Path file, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
@@ -140,7 +145,7 @@ class ScrubbedNodeTest {
     }
 
     @Test
-    @DisplayName("finds a damaged snapshot by itself, and takes a new one as soon as there is something new")
+    @DisplayName("finds a damaged snapshot by itself, and replaces it although nothing was applied since")
     void snapshot() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
@@ -150,12 +155,21 @@ class ScrubbedNodeTest {
             node.propose(new byte[10]).join();
             node.snapshots().trigger().join();
             Path damaged = files(FileNames::isSnapshot).get(0);
+            Object corruptFile = fileKey(damaged);
             flip(damaged, Files.size(damaged) - 1);
 
-            await().atMost(PATIENCE).until(() -> {
-                node.propose(new byte[10]).join();
-                return files(FileNames::isSnapshot).size() > 1;
-            });
+            await().atMost(PATIENCE)
+                    .until(() -> !fileKey(damaged).equals(corruptFile)
+                            && node.health().problems().isEmpty());
+        }
+        Counter restored = new Counter();
+        try (LocalNetwork network = new LocalNetwork(1);
+                RaftNode node = node(network, restored, false)) {
+            node.start();
+            node.awaitLeader().join();
+            node.barrier().join();
+            assertThat(restored.count).hasValue(1);
+            assertThat(node.snapshots().latest()).isPresent();
         }
     }
 }

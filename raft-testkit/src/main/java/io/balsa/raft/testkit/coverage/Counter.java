@@ -90,6 +90,8 @@ public enum Counter {
     CRASHES_BEFORE_LOG_TRUNCATION("crash between snapshot rename and log truncation", 50),
     /** A sync failed, and the node stopped. */
     SYNC_FAILURES("fsync EIO => fail-stop", 50),
+    /** The sync that publishes a received snapshot failed, and the node stopped although it had nothing to append. */
+    RECEPTION_SYNC_FAILURES("fsync EIO of a received snapshot => fail-stop", 100),
     /** The disk was full, and the node went on by itself when there was room. */
     DISK_FULL_RECOVERED("ENOSPC recovered", 50),
     /** Damaged bytes were recognised. */
@@ -203,6 +205,10 @@ public enum Counter {
     INVALID_REFUSED("invalid commands refused locally", 1_000),
     /** The leader refused a command that a follower had accepted. */
     INVALID_FORWARDED("invalid commands refused after forwarding", 100),
+    /** After the faults had ended, a minority of the voters was stopped and the others served (L8). */
+    MINORITIES_STOPPED("minorities stopped after recovery", 500),
+    /** The same as soon as all nodes reported clean health (L9). */
+    MINORITIES_STOPPED_ON_HEALTH("minorities stopped on clean health", 200),
     /** One in each seed. */
     LIVENESS_RUN("liveness phases run", Counter.SEEDS),
     /** Those in which no progress was possible: fewer than one in a hundred seeds. */

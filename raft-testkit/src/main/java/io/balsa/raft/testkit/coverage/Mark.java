@@ -178,6 +178,10 @@ public enum Mark {
     SENT_READ_REQUEST,
     /** See {@link io.balsa.raft.message.ReadReply}. */
     SENT_READ_REPLY,
+    /** See {@link io.balsa.raft.message.RepairRequest}. */
+    SENT_REPAIR_REQUEST,
+    /** See {@link io.balsa.raft.message.RepairReply}. */
+    SENT_REPAIR_REPLY,
     /** See {@link io.balsa.raft.message.InstallSnapshot}. */
     SENT_INSTALL_SNAPSHOT,
     /** See {@link io.balsa.raft.message.InstallSnapshotReply}. */
@@ -221,6 +225,10 @@ public enum Mark {
     RECEIVED_READ_REQUEST,
     /** See {@link io.balsa.raft.message.ReadReply}. */
     RECEIVED_READ_REPLY,
+    /** See {@link io.balsa.raft.message.RepairRequest}. */
+    RECEIVED_REPAIR_REQUEST,
+    /** See {@link io.balsa.raft.message.RepairReply}. */
+    RECEIVED_REPAIR_REPLY,
     /** See {@link io.balsa.raft.message.InstallSnapshot}. */
     RECEIVED_INSTALL_SNAPSHOT,
     /** See {@link io.balsa.raft.message.InstallSnapshotReply}. */

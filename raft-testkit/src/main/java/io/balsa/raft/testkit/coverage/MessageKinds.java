@@ -19,6 +19,8 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.StateDiverged;
@@ -93,6 +95,16 @@ final class MessageKinds implements Message.Handler {
     @Override
     public void onReadReply(ReadReply reply) {
         see(Mark.SENT_READ_REPLY, Mark.RECEIVED_READ_REPLY);
+    }
+
+    @Override
+    public void onRepairRequest(RepairRequest request) {
+        see(Mark.SENT_REPAIR_REQUEST, Mark.RECEIVED_REPAIR_REQUEST);
+    }
+
+    @Override
+    public void onRepairReply(RepairReply reply) {
+        see(Mark.SENT_REPAIR_REPLY, Mark.RECEIVED_REPAIR_REPLY);
     }
 
     @Override

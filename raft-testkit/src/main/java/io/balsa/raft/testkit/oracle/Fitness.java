@@ -91,6 +91,8 @@ final class Fitness {
     boolean isMending(RaftCore core) {
         LogPosition last = new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
         isWhole |= last.isAtLeastAsUpToDateAs(view.promised);
+        // Only the core knows when a repair of unknown extent ends. StoreView.finishRepair checks its decision.
+        isWhole |= view.promised.index() == Long.MAX_VALUE && !core.isUnderRepair();
         return !isWhole;
     }
 

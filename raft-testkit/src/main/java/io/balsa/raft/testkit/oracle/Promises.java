@@ -14,6 +14,8 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
@@ -200,6 +202,16 @@ final class Promises implements Message.Handler {
     /** Its term the leader was elected in. */
     @Override
     public void onReadReply(ReadReply reply) {
+        requireOffice(reply);
+    }
+
+    /** Promises nothing. */
+    @Override
+    public void onRepairRequest(RepairRequest request) {}
+
+    /** Only the leader of its term may send it. */
+    @Override
+    public void onRepairReply(RepairReply reply) {
         requireOffice(reply);
     }
 }

@@ -29,6 +29,7 @@ final class ServerView {
     record Write(
             long number,
             Optional<HardState> hardState,
+            boolean endsRepair,
             Optional<SnapshotInfo> install,
             List<EntryRun> runs,
             List<long[]> hashes) {
@@ -36,6 +37,9 @@ final class ServerView {
         /** Lets the store have it. */
         void reach(StoreView store) {
             hardState.ifPresent(store::hold);
+            if (endsRepair) {
+                store.finishRepair();
+            }
             install.ifPresent(store::install);
             for (int i = 0; i < runs.size(); i++) {
                 store.hold(runs.get(i), hashes.get(i));
@@ -146,7 +150,7 @@ final class ServerView {
         if (ready.mustSync()) {
             requireRoom(ready.entries());
             writes.add(new Write(
-                    ready.number(), ready.hardState(), ready.snapshots().install(), ready.entries(), hashes));
+                    ready.number(), ready.hardState(), ready.endsRepair(), ready.snapshots().install(), ready.entries(), hashes));
         }
     }
 

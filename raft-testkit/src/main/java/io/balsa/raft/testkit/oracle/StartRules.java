@@ -137,6 +137,9 @@ final class StartRules {
 
     private void checkLog() {
         StoreView store = view.store();
+        if (view.writes.stream().anyMatch(ServerView.Write::endsRepair) && !promised.equals(store.promisedWith(found))) {
+            store.finishRepair();
+        }
         long synced = store.log.last();
         boolean acknowledgedIsThere = store.hasAcknowledged(found);
         if (isWhatIsFound(store.log)) {

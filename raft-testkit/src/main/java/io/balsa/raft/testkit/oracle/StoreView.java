@@ -123,6 +123,19 @@ final class StoreView {
         return there.isAtLeastAsUpToDateAs(promised) ? there : promised;
     }
 
+    /** The server ends a repair of unknown extent. The oracle knows the extent, and the durable log must reach it. */
+    void finishRepair() {
+        LogPosition last = new LogPosition(last(), lastTerm());
+        for (LogMirror before : lost) {
+            if (!last.isAtLeastAsUpToDateAs(before.position())) {
+                throw new Violation(
+                        "D4", server + " ends its repair at " + last + ", but its log had reached " + before.position());
+            }
+        }
+        promised = LogPosition.ZERO;
+        mend();
+    }
+
     private void mend() {
         if (!mending || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promised)) {
             return;

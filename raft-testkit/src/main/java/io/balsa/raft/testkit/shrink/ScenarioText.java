@@ -42,6 +42,8 @@ public final class ScenarioText {
             "HeartbeatReply",
             "ReadRequest",
             "ReadReply",
+            "RepairRequest",
+            "RepairReply",
             "InstallSnapshot",
             "InstallSnapshotReply",
             "TimeoutNow");

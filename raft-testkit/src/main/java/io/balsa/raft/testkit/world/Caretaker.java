@@ -92,6 +92,7 @@ final class Caretaker {
         calm = true;
         for (SimulatedServer server : servers) {
             server.troubles().calm();
+            server.troubles().failReception(false);
             server.clear();
             server.thaw();
         }
@@ -173,6 +174,7 @@ final class Caretaker {
         if (victim.troubles().hasFailedSync()) {
             coverage.count(Counter.SYNC_FAILURES);
         }
+        coverage.count(Counter.RECEPTION_SYNC_FAILURES, victim.troubles().hasFailedReception() ? 1 : 0);
         world.in(SECOND / 10, () -> {
             if (victim.hasFailed()) {
                 victim.troubles().calm();

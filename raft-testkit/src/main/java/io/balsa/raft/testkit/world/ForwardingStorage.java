@@ -44,6 +44,11 @@ abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void finishRepair() {
+        delegate.finishRepair();
+    }
+
+    @Override
     public void append(EntryRun run) {
         delegate.append(run);
     }

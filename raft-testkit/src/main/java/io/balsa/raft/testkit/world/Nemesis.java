@@ -320,6 +320,9 @@ final class Nemesis {
     /** What takes a server down, at once or soon. */
     private void hurt(Strike strike, SimulatedServer victim, Draws chance) {
         caretaker.staysDown(victim, strike.lastsNanos());
+        if (!plan.isGentle() && (strike.fault() == Fault.SYNC_FAILURE || strike.fault() == Fault.IO_ERROR)) {
+            victim.troubles().failReception(true); // the victim will be behind when it returns
+        }
         switch (strike.fault()) {
             case CRASH -> caretaker.crash(victim, CrashModes.any(chance));
             case RESTART -> caretaker.close(victim);

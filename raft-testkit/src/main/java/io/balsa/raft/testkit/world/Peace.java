@@ -23,8 +23,8 @@ import java.util.function.Supplier;
  * What follows the chaos, and shows that the cluster is alive. First a core, a drawn set with a quorum in it, has to do
  * without all others, which are dead or cut off: it must elect a leader (L1), serve (L2) and agree (L3). Then, in some runs,
  * nobody may lose the lead for long, though those who are cut off go on to shout (L4). Then all come back, agree, and have
- * answered whoever asked. In the end a server that hears nobody must not depose the leader, or one must follow on a leader that
- * dies.
+ * answered whoever asked. In the end a server that hears nobody must not depose the leader, and the cluster must do without a
+ * minority ({@link MinorityRules}).
  */
 final class Peace {
 
@@ -70,13 +70,16 @@ final class Peace {
             stayStable(leader().orElseThrow(() -> new Violation("L4", "the leader is gone")));
         }
         heal();
+        MinorityRules minority = new MinorityRules(run, boundNanos);
+        minority.checkOnCleanHealth();
         agree(() -> membersOf(caretaker.sound()), "everybody");
         answerAll();
         if (draws.chance(0.2)) {
             stayDespiteWhoeverShouts();
-        } else {
-            survive();
+            run.network().calm();
+            run.clients().forEach(SimulatedClient::start);
         }
+        minority.checkAfterRecovery();
     }
 
     /** What an operator has switched is as it was meant to be. */
@@ -93,7 +96,7 @@ final class Peace {
 
     /**
      * A quorum of servers that can be counted on, in whatever membership may come to be in effect, of which one can be elected,
-     * and perhaps others; false if there is no such quorum (L9). There is none, either, if a learner has an entry that is not
+     * and perhaps others; false if there is no such quorum. There is none, either, if a learner has an entry that is not
      * committed from a server that cannot be counted on any more, and its vote is needed for a membership it does not know.
      */
     private boolean chooseCore() {
@@ -312,19 +315,6 @@ final class Peace {
         run.network().cut(cut);
         run.world().tell("recovery", () -> deaf + " no longer receives messages");
         stayStable(leader.get());
-    }
-
-    /** A leader that dies has a successor soon, if it was one of many. */
-    private void survive() {
-        Optional<SimulatedServer> leader = run.nemesis().leader();
-        if (leader.isPresent() && canDoWithout(leader.get())) {
-            run.world().tell("recovery", () -> "without " + leader.get());
-            caretaker.abandon(leader.get());
-            require(
-                    "L1",
-                    run.passUntil(() -> run.nemesis().leader().isPresent(), boundNanos),
-                    "no new leader is elected");
-        }
     }
 
     private boolean canDoWithout(SimulatedServer server) {

@@ -26,6 +26,9 @@ final class ServerDisk implements SimulatedDisk.Faults {
     private boolean renamedSnapshot;
     private SimulatedDatabase.@Nullable Step cutStep;
     private boolean syncHasFailed;
+    private boolean receptionFails;
+    private boolean renamedReceived;
+    private boolean receptionHasFailed;
 
     ServerDisk(Draws draws) {
         this.draws = draws;
@@ -34,6 +37,15 @@ final class ServerDisk implements SimulatedDisk.Faults {
     /** The next sync fails. */
     void failSync() {
         syncFails = true;
+    }
+
+    /** Whether the directory sync that publishes the next received snapshot fails. {@link #calm} does not reset it. */
+    void failReception(boolean fails) {
+        receptionFails = fails;
+    }
+
+    boolean hasFailedReception() {
+        return receptionHasFailed;
     }
 
     /** The operation after so many fails. */
@@ -102,6 +114,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
     void restarted() {
         hit = false;
         syncHasFailed = false;
+        receptionHasFailed = false;
         powerless = false;
         betweenWrites = false;
         wroteHardState = false;
@@ -151,7 +164,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
             throw new SimulatedDisk.PowerCut(draws.nextDouble());
         }
         boolean sync = operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY;
-        if (sync && syncFails) {
+        if (failsReception(operation, file) || (sync && syncFails)) {
             syncFails = false;
             syncHasFailed = true;
             fail("Input/output error while syncing " + file);
@@ -159,6 +172,14 @@ final class ServerDisk implements SimulatedDisk.Faults {
         if (operationsToError > 0 && --operationsToError == 0) {
             fail("Input/output error, " + operation + " " + file);
         }
+    }
+
+    private boolean failsReception(Operation operation, String file) {
+        boolean fails = receptionFails && renamedReceived && operation == Operation.SYNC_DIRECTORY;
+        renamedReceived = operation == Operation.RENAME && file.endsWith(".snap.part");
+        receptionFails &= !fails;
+        receptionHasFailed |= fails;
+        return fails;
     }
 
     private boolean cutsPublication(Operation operation, String file) {

@@ -20,6 +20,7 @@ final class Soundness {
     private final BitSet damaged =
             new BitSet(); // servers whose disk has lost what it had promised, and nobody has looked
     private final BitSet ruined = new BitSet(); // of those, who has said so and will not start again
+    private final BitSet lostData = new BitSet(); // at any time in the run
 
     Soundness(Roster roster, Membership founding, List<SimulatedServer> servers, Predicate<NodeId> mending) {
         this.mending = mending;
@@ -33,6 +34,7 @@ final class Soundness {
     /** Its disk has lost what it had promised to keep. */
     void spoil(SimulatedServer server) {
         damaged.set(server.number());
+        lostData.set(server.number());
     }
 
     /** It has said so, and will not start again. */
@@ -59,6 +61,10 @@ final class Soundness {
     /** Whether the disk of this server has lost what it had promised to keep, and nobody has given it back. */
     boolean isSpoilt(SimulatedServer server) {
         return isDamaged(server) || mending.test(server.id());
+    }
+
+    boolean hasEverLostData(SimulatedServer server) {
+        return lostData.get(server.number()) || server.wasWiped();
     }
 
     /** Whether this server will not start again. */

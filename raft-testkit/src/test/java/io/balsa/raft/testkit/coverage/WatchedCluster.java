@@ -150,6 +150,7 @@ final class WatchedCluster {
                             number,
                             messages,
                             state,
+                            false,
                             entries,
                             List.of(),
                             List.of(),

@@ -79,6 +79,7 @@ class CatchUpRulesTest {
                         1,
                         List.of(),
                         Optional.empty(),
+                        false,
                         List.of(run),
                         List.of(),
                         List.of(),

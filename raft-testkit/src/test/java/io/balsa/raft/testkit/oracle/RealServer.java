@@ -148,6 +148,7 @@ final class RealServer {
                 number,
                 List.of(),
                 state,
+                false,
                 entries,
                 List.of(),
                 List.of(),

@@ -278,6 +278,7 @@ final class Stage {
                     ++actor.number,
                     messages,
                     hardState,
+                    false,
                     entries,
                     none,
                     List.of(),

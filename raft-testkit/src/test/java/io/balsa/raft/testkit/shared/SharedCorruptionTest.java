@@ -135,6 +135,25 @@ class SharedCorruptionTest {
     }
 
     @Test
+    void aFinishedRepairSurvivesACrashAndConcernsOneGroup() throws IOException {
+        fill().close();
+        disk.delete(FIRST);
+        disk.syncDirectory();
+        TestHost host = new TestHost(disk);
+        host.group(1).append(run(1, 2, 6));
+        host.group(1).sync();
+
+        host.group(1).finishRepair();
+        host.group(1).sync();
+        disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
+
+        try (TestHost restarted = new TestHost(disk)) {
+            assertThat(restarted.open(1).promised()).isEqualTo(LAST);
+            assertThat(restarted.open(2).promised().index()).isEqualTo(Long.MAX_VALUE);
+        }
+    }
+
+    @Test
     void aSoleVoterIsNotRepaired() throws IOException {
         try (TestHost host = fill()) {
             host.group(0)

@@ -1,0 +1,16 @@
+package io.balsa.raft.message;
+
+import io.balsa.raft.cluster.NodeId;
+
+/**
+ * The leader's log ended at {@code lastIndex} when the request arrived, so it had sent no later entry before then.
+ *
+ * @param id the request's
+ */
+public record RepairReply(long term, NodeId from, NodeId to, long id, long lastIndex) implements Message {
+
+    @Override
+    public void dispatch(Handler handler) {
+        handler.onRepairReply(this);
+    }
+}

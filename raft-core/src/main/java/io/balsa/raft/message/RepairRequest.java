@@ -1,0 +1,16 @@
+package io.balsa.raft.message;
+
+import io.balsa.raft.cluster.NodeId;
+
+/**
+ * A follower that does not know how many entries it lost asks where the leader's log ends. Older releases drop this message.
+ *
+ * @param id random, so that a reply to an earlier incarnation of the sender is not mistaken for a current one
+ */
+public record RepairRequest(long term, NodeId from, NodeId to, long id) implements Message {
+
+    @Override
+    public void dispatch(Handler handler) {
+        handler.onRepairRequest(this);
+    }
+}

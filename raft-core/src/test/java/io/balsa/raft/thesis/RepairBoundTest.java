@@ -1,0 +1,107 @@
+package io.balsa.raft.thesis;
+
+import static io.balsa.raft.core.Setup.append;
+import static io.balsa.raft.core.Setup.at;
+import static io.balsa.raft.core.Setup.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Setup;
+import io.balsa.raft.core.TestServer;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import org.junit.jupiter.api.Test;
+
+/** A follower had three entries, of which it lost the last without a trace. Its leader stays in term 2. */
+class RepairBoundTest {
+
+    private static final NodeId ONE = NodeId.of(1);
+    private static final NodeId TWO = NodeId.of(2);
+    private static final NodeId THREE = NodeId.of(3);
+
+    private final TestServer server =
+            Setup.cluster(3).withoutPreVote().log(1, 2, 2).currentTerm(2).server(2);
+
+    RepairBoundTest() {
+        server.losesUnknownTail(3, 7);
+    }
+
+    private long ask() {
+        server.receives(new Heartbeat(2, ONE, TWO, 0, 1));
+        return server.takeSent(RepairRequest.class).get(0).id();
+    }
+
+    private void receiveLostEntry() {
+        server.receives(append(2, at(2, 2), 0, run(3, 2, "x")));
+    }
+
+    private boolean grantsVote() {
+        server.receives(new RequestVote(3, THREE, TWO, at(3, 2), true));
+        server.persists();
+        return server.takeSent(RequestVoteReply.class).get(0).granted();
+    }
+
+    @Test
+    void votesAgainOnceItsLogReachesTheLeadersLastEntry() {
+        server.receives(new RepairReply(2, ONE, TWO, ask(), 3));
+        assertThat(server.core().isUnderRepair()).isTrue();
+
+        receiveLostEntry();
+        server.persists();
+
+        assertThat(grantsVote()).isTrue();
+    }
+
+    @Test
+    void staysRepairedAfterARestartWithoutALeader() {
+        receiveLostEntry();
+        server.persists();
+        server.receives(new RepairReply(2, ONE, TWO, ask(), 3));
+        server.persists();
+
+        server.restarts(8);
+
+        assertThat(grantsVote()).isTrue();
+    }
+
+    @Test
+    void waitsUntilTheEntriesAreDurable() {
+        server.receives(new RepairReply(2, ONE, TWO, ask(), 3));
+
+        receiveLostEntry();
+
+        assertThat(server.core().isUnderRepair()).isTrue();
+    }
+
+    @Test
+    void ignoresAReplyToAnEarlierIncarnation() {
+        long earlier = ask();
+        server.restarts(8);
+        ask();
+
+        server.receives(new RepairReply(2, ONE, TWO, earlier, 2));
+
+        assertThat(grantsVote()).isFalse();
+    }
+
+    @Test
+    void doesNotAskWithEveryHeartbeat() {
+        ask();
+
+        server.receives(new Heartbeat(2, ONE, TWO, 0, 2));
+
+        assertThat(server.takeSent(RepairRequest.class)).isEmpty();
+    }
+
+    @Test
+    void aLaterTermEndsTheRepairWithoutAReply() {
+        ask();
+
+        server.receives(append(3, at(2, 2), 0, run(3, 3, "x")));
+
+        assertThat(server.core().isUnderRepair()).isFalse();
+    }
+}
