@@ -151,7 +151,7 @@ class CancellationTest {
     void sessionResolve() {
         CompletableFuture<RaftSession> opened =
                 RaftSession.open(stepped.lead().node.sessions(), 100, SessionRetry.never());
-        stepped.agents.runAll();
+        stepped.advance(SteppedNode.config().build().electionTimeout().dividedBy(4)); // no peer reports its levels
         stepped.acknowledge();
         assertThat(opened).isCompleted();
         opened.join().propose(new byte[1]).cancel(false);

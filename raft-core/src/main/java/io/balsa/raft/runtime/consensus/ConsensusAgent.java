@@ -306,7 +306,7 @@ public final class ConsensusAgent extends AbstractAgent {
         takenProposals = requests.fence(proposals.takeAll(), core.currentTerm());
         List<Proposal> routed = router.route(takenProposals, nowNanos);
         takenProposals = routed;
-        if (features.holdsProposals()) {
+        if (features.holds(routed)) {
             batching.hold(routed);
             takenProposals = List.of();
             return routed.size();

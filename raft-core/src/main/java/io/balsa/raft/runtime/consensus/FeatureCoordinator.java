@@ -25,6 +25,7 @@ import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,8 @@ public final class FeatureCoordinator {
     private final BlockingQueue<Request<?>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
     private @Nullable LevelSurvey automatic;
     private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
+    private long surveyedTerm; // in which the first round of the automatic survey has ended
+    private boolean holdsOpen;
     private long nextAutomaticNanos;
     private long lastNonce;
     private volatile boolean hasWork;
@@ -143,8 +146,25 @@ public final class FeatureCoordinator {
         return admitted;
     }
 
+    /**
+     * Whether these proposals, and all that were held before, must wait. A session that is opened before a new cluster has raised its
+     * level gets an id that other histories also give out, so it waits for the first round of the survey.
+     */
+    boolean holds(List<Proposal> arrived) {
+        boolean awaitsSurvey =
+                surveyedTerm != core.currentTerm() && core.role() == RaftRole.LEADER && isNewCluster(log.latest());
+        boolean awaitsHistory = holdsProposals();
+        holdsOpen = (awaitsHistory || awaitsSurvey)
+                && (holdsOpen || arrived.stream().anyMatch(FeatureCoordinator::opensSession));
+        return awaitsHistory || holdsOpen;
+    }
+
+    private static boolean opensSession(Proposal proposal) {
+        return proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command());
+    }
+
     /** Until the history id is committed a leader appends no command, so a log with a command has a final id. */
-    boolean holdsProposals() {
+    private boolean holdsProposals() {
         return core.role() == RaftRole.LEADER
                 && core.commitIndex() == 0
                 && !log.isEstablished()
@@ -260,6 +280,11 @@ public final class FeatureCoordinator {
         LevelSurvey survey = automatic == null || automatic.isExpired() ? newSurvey() : automatic;
         automatic = survey;
         survey.poll(nowNanos);
+        if (survey.isComplete() || survey.isRetrying()) {
+            surveyedTerm = core.currentTerm();
+            hasWork |= holdsOpen; // the next cycle releases it
+            holdsOpen = false;
+        }
         if (!survey.isComplete()) {
             return Optional.empty();
         }

@@ -57,6 +57,11 @@ public final class LevelSurvey {
         return deadlineNanos - otherNanos < 0 ? deadlineNanos : otherNanos;
     }
 
+    /** Whether some member has missed the first probe. */
+    public boolean isRetrying() {
+        return rounds > 1;
+    }
+
     public boolean isExpired() {
         return rounds > ATTEMPTS;
     }
