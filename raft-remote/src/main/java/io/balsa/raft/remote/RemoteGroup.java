@@ -15,7 +15,9 @@ import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.typed.ServiceChannel;
+import java.util.HexFormat;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -61,9 +63,41 @@ public final class RemoteGroup implements ServiceChannel {
         return read(policy, 0, query);
     }
 
-    /** Runs a query once the node has applied {@code minIndex}, such as the {@link Applied#index} of a command. */
+    /**
+     * Runs a query once the node has applied {@code minIndex}, such as the {@link Applied#index} of a command. If the group
+     * has left the {@linkplain #historyOf history of that index}, the read fails with
+     * {@link RequestRejectedException.Reason#OTHER_HISTORY}.
+     */
     public CompletableFuture<byte[]> read(ReadPolicy policy, long minIndex, byte[] query) {
-        return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query)));
+        long history = minIndex == 0 ? Item.UNBOUND : core.origins().historyOf(id, minIndex);
+        return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history)));
+    }
+
+    /**
+     * Like {@link #read(ReadPolicy, long, byte[])}, for an index that was stored or comes from another client.
+     *
+     * @param historyId what {@link #historyOf} returned when the index was received
+     * @throws IllegalArgumentException if that is not 16 hexadecimal digits
+     */
+    public CompletableFuture<byte[]> read(ReadPolicy policy, String historyId, long minIndex, byte[] query) {
+        if (historyId.length() != 2 * Long.BYTES) {
+            throw new IllegalArgumentException("a history id has 16 hexadecimal digits, not '" + historyId + "'");
+        }
+        long history = HexFormat.fromHexDigitsToLong(historyId);
+        return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history)));
+    }
+
+    /**
+     * The history in which {@link #propose} returned this index. Indexes repeat after a restore, a forced membership or a
+     * new bootstrap, and the latest history then counts: to keep an index for long, store this id with it at once.
+     *
+     * @return empty if the index is outside the range that this client has received, or the endpoint named no history
+     */
+    public Optional<String> historyOf(long index) {
+        long history = core.origins().historyOf(id, index);
+        return history == Item.UNBOUND
+                ? Optional.empty()
+                : Optional.of(HexFormat.of().toHexDigits(history));
     }
 
     /**

@@ -20,7 +20,12 @@ public final class RequestRejectedException extends RuntimeException {
         /** The server belongs to another cluster, or does not speak this protocol. */
         WRONG_SERVER,
         /** The query threw an exception, or the service has no query handler. */
-        QUERY_FAILED
+        QUERY_FAILED,
+        /**
+         * The read's {@code minIndex} dates from before a restore, a forced membership or a new bootstrap, so its command may
+         * be lost. Discard the index.
+         */
+        OTHER_HISTORY
     }
 
     private final Reason reason;

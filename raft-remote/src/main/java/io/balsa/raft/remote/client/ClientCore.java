@@ -29,6 +29,7 @@ public final class ClientCore {
     private final Environment environment;
     private final Directory directory;
     private final Delivery delivery;
+    private final IndexOrigins origins = new IndexOrigins();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
     // Confined to the client's thread.
@@ -54,8 +55,8 @@ public final class ClientCore {
     /** Applies a command exactly once. */
     public CompletableFuture<Applied> propose(int group, byte[] command) {
         return admit(command, call -> {
-            GroupSession session =
-                    sessions.computeIfAbsent(group, id -> new GroupSession(id, settings, environment, delivery));
+            GroupSession session = sessions.computeIfAbsent(
+                    group, id -> new GroupSession(id, settings, environment, delivery, origins));
             active.add(session);
             session.propose(call);
         });
@@ -73,6 +74,10 @@ public final class ClientCore {
                         }
                     });
         });
+    }
+
+    public IndexOrigins origins() {
+        return origins;
     }
 
     public List<URI> endpoints() {

@@ -180,6 +180,7 @@ final class Delivery {
             case INVALID ->
                 fail(operation, new ProposalRefusedException(ProposalRefusedException.Reason.INVALID, problem));
             case QUERY_FAILED -> fail(operation, new RequestRejectedException(Reason.QUERY_FAILED, problem));
+            case OTHER_HISTORY -> fail(operation, new RequestRejectedException(Reason.OTHER_HISTORY, problem));
             default -> onUnknown(operation);
         }
         if (reply.status() != Reply.Status.UNKNOWN_GROUP && reply.status() != Reply.Status.DELETED_GROUP) {

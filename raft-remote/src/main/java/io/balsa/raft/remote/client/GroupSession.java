@@ -1,16 +1,20 @@
 package io.balsa.raft.remote.client;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.SequenceReusedException;
+import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionExpiredException;
 import io.balsa.raft.SessionRetry;
 import io.balsa.raft.UnresolvedCommandException;
 import io.balsa.raft.remote.RequestRejectedException;
+import io.balsa.raft.remote.RequestRejectedException.Reason;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.remote.protocol.ResultWithHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +39,10 @@ final class GroupSession {
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A session and the sequence numbers of its unresolved commands, oldest first. */
-    private record Window(RaftSession session, Set<Long> open) {
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    /** A session, the history that opened it, and the sequence numbers of its unresolved commands, oldest first. */
+    private record Window(RaftSession session, long history, Set<Long> open) {
         boolean hasCapacity() {
             return open.isEmpty() || session.nextSequence() - open.iterator().next() < RaftSession.MAX_UNACKNOWLEDGED;
         }
@@ -47,6 +54,7 @@ final class GroupSession {
     private final ClientSettings settings;
     private final Environment environment;
     private final Delivery delivery;
+    private final IndexOrigins origins;
     private final Deque<Call<Applied>> waiting = new ArrayDeque<>();
     private final List<Retry> retries = new ArrayList<>();
     private @Nullable Window window;
@@ -60,11 +68,12 @@ final class GroupSession {
     private int mostInFlight;
     private long lastUseNanos;
 
-    GroupSession(int group, ClientSettings settings, Environment environment, Delivery delivery) {
+    GroupSession(int group, ClientSettings settings, Environment environment, Delivery delivery, IndexOrigins origins) {
         this.group = group;
         this.settings = settings;
         this.environment = environment;
         this.delivery = delivery;
+        this.origins = origins;
     }
 
     void propose(Call<Applied> call) {
@@ -98,11 +107,17 @@ final class GroupSession {
     private void open() {
         opening = true;
         sending = waiting.element();
-        var unused = RaftSession.open(this::send, settings.sessionExpiryEntries(), SessionRetry.never())
+        AtomicLong history = new AtomicLong();
+        SessionChannel asking = request -> send(request, Item.ASK).thenApply(payload -> {
+            ResultWithHistory reply = ResultWithHistory.decode(payload);
+            history.set(reply.history());
+            return reply.result();
+        });
+        var unused = RaftSession.open(asking, settings.sessionExpiryEntries(), SessionRetry.never())
                 .whenComplete((session, failure) -> {
                     opening = false;
                     if (failure == null) {
-                        window = new Window(session, new LinkedHashSet<>());
+                        window = windowOf(session.id(), history.get());
                         advance();
                     } else if (failure instanceof RaftException) {
                         openProblem = String.valueOf(failure.getMessage())
@@ -112,6 +127,17 @@ final class GroupSession {
                     }
                 });
         sending = null;
+    }
+
+    /**
+     * The numbers start at an arbitrary point. If another history gives the id to another client, and no endpoint notices, the two
+     * then use different numbers and never get each other's results (ADR 81).
+     */
+    private Window windowOf(long id, long history) {
+        long firstSequence = 1 + (environment.nanoTime() * GOLDEN_RATIO >>> 2);
+        RaftSession session =
+                RaftSession.resume(request -> send(request, history), id, firstSequence, SessionRetry.never());
+        return new Window(session, history, new LinkedHashSet<>());
     }
 
     private void attempt(Call<Applied> call, Window owner, long sequence, Supplier<CompletableFuture<Applied>> start) {
@@ -124,6 +150,7 @@ final class GroupSession {
             lastUseNanos = environment.nanoTime();
             if (failure == null) {
                 owner.open.remove(sequence);
+                origins.add(group, owner.history, applied.index());
                 call.complete(applied);
             } else if (failure instanceof UnresolvedCommandException) {
                 onUnresolved(call, owner, sequence, Objects.requireNonNullElse(failure.getCause(), failure));
@@ -135,12 +162,12 @@ final class GroupSession {
         });
     }
 
-    private CompletableFuture<byte[]> send(byte[] request) {
+    private CompletableFuture<byte[]> send(byte[] request, long history) {
+        Item item = Item.session(group, request).in(history);
         Call<Applied> call = sending;
         return call == null
-                ? delivery.submit(
-                        Item.session(group, request), environment.nanoTime() + settings.timeoutNanos(), () -> false)
-                : delivery.submit(Item.session(group, request), call.deadlineNanos, call.future::isDone);
+                ? delivery.submit(item, environment.nanoTime() + settings.timeoutNanos(), () -> false)
+                : delivery.submit(item, call.deadlineNanos, call.future::isDone);
     }
 
     private void onUnresolved(Call<Applied> call, Window owner, long sequence, Throwable cause) {
@@ -155,7 +182,12 @@ final class GroupSession {
                             ? new OutcomeUnknownException("the command may have been applied: " + problem)
                             : cause);
         };
-        if (cause instanceof OutcomeUnknownException || isOverload(cause)) {
+        if (cause instanceof RequestRejectedException rejected && rejected.reason() == Reason.OTHER_HISTORY) {
+            owner.session.abandon(sequence);
+            owner.open.remove(sequence);
+            Outcome outcome = call.mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+            onFailed(call, owner, new SessionExpiredException(owner.session.id(), outcome));
+        } else if (cause instanceof OutcomeUnknownException || isOverload(cause)) {
             retryLater(call, () -> attempt(call, owner, sequence, () -> owner.session.resolve(sequence)), giveUp);
         } else {
             giveUp.run();

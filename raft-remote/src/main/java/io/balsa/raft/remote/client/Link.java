@@ -206,7 +206,8 @@ final class Link {
 
         private boolean fits(Operation operation) {
             return items.isEmpty()
-                    || (items.size() < Batch.MAX_ITEMS && sizeBytes + operation.item.sizeBytes() <= MAX_BATCH_BYTES);
+                    || (items.size() < Batch.MAX_CLIENT_ITEMS
+                            && sizeBytes + operation.item.sizeBytes() <= MAX_BATCH_BYTES);
         }
 
         private void add(Operation operation, Share share) {

@@ -18,6 +18,10 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
     public static final String PATH = "/v1/batch";
     public static final String CONTENT_TYPE = "application/vnd.balsa.batch";
     public static final int MAX_ITEMS = 1024;
+
+    /** How many items a client puts into a batch, which leaves a place for the {@link HistoryTrailer}. */
+    public static final int MAX_CLIENT_ITEMS = MAX_ITEMS - 1;
+
     public static final int MAX_WAIT_MILLIS = 60_000;
 
     private static final byte VERSION = 1;
@@ -25,13 +29,14 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
 
     public byte[] encode() {
         byte[] name = cluster.getBytes(UTF_8);
+        List<Item> sent = HistoryTrailer.append(items);
         ByteBuffer out = ByteBuffer.allocate(1
                 + 4 * Integer.BYTES
                 + name.length
-                + items.stream().mapToInt(Item::sizeBytes).sum());
+                + sent.stream().mapToInt(Item::sizeBytes).sum());
         out.put(VERSION).putInt(name.length).put(name);
-        out.putInt(waitMillis).putInt(directoryChecksum).putInt(items.size());
-        for (Item item : items) {
+        out.putInt(waitMillis).putInt(directoryChecksum).putInt(sent.size());
+        for (Item item : sent) {
             out.put((byte) KINDS.indexOf(item.kind())).putInt(item.group()).putLong(item.minIndex());
             out.putInt(item.payload().length).put(item.payload());
         }
@@ -57,7 +62,7 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
             if (in.hasRemaining()) {
                 throw new IllegalArgumentException("the batch has " + in.remaining() + " trailing bytes");
             }
-            return new Batch(cluster, waitMillis, checksum, items);
+            return new Batch(cluster, waitMillis, checksum, HistoryTrailer.apply(items));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the batch is truncated", e);
         }

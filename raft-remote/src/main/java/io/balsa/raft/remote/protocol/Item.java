@@ -3,9 +3,19 @@ package io.balsa.raft.remote.protocol;
 import io.balsa.raft.ReadPolicy;
 import java.util.Objects;
 
-/** One session request or query in a batch. Only queries use {@code minIndex}. */
+/**
+ * One session request or query in a batch. Only queries use {@code minIndex}.
+ *
+ * @param history the history id that the item's session or {@code minIndex} belongs to, {@link #UNBOUND} or {@link #ASK}
+ */
 @SuppressWarnings("ArrayRecordComponent") // items are never compared
-public record Item(Kind kind, int group, long minIndex, byte[] payload) {
+public record Item(Kind kind, int group, long minIndex, byte[] payload, long history) {
+
+    /** The item runs in any history. */
+    public static final long UNBOUND = 0;
+
+    /** The item runs in any history, and asks for a {@link ResultWithHistory}. */
+    public static final long ASK = -1;
 
     static final int HEADER_BYTES = 1 + Integer.BYTES + Long.BYTES + Integer.BYTES;
 
@@ -31,6 +41,14 @@ public record Item(Kind kind, int group, long minIndex, byte[] payload) {
             throw new IllegalArgumentException(
                     "group " + group + " and minIndex " + minIndex + " must not be negative");
         }
+    }
+
+    public Item(Kind kind, int group, long minIndex, byte[] payload) {
+        this(kind, group, minIndex, payload, UNBOUND);
+    }
+
+    public Item in(long historyId) {
+        return new Item(kind, group, minIndex, payload, historyId);
     }
 
     public static Item session(int group, byte[] request) {

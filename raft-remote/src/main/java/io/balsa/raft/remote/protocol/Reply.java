@@ -38,7 +38,9 @@ public record Reply(int item, Status status, byte[] payload) {
         FORBIDDEN,
         INVALID,
         QUERY_FAILED,
-        DELETED_GROUP
+        DELETED_GROUP,
+        /** Only for an item that names its history, so earlier clients never get it. */
+        OTHER_HISTORY
     }
 
     public static Reply of(int item, Status status, String text) {

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.GroupQueries;
+import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Limits;
@@ -87,6 +88,11 @@ public final class Dispatcher {
             running.add(Reply.of(index, status, message(absence)));
             return;
         }
+        Optional<RuntimeException> foreign = HistoryCheck.refusal(node, item);
+        if (foreign.isPresent()) {
+            running.add(failed(index, foreign.get()));
+            return;
+        }
         switch (item.kind()) {
             case SESSION -> propose(running, index, item, node);
             case LINEARIZABLE_READ -> read(running, index, item, node, ReadPolicy.LINEARIZABLE);
@@ -110,7 +116,7 @@ public final class Dispatcher {
                 running.add(
                         Reply.of(index, Status.UNKNOWN, "no buffer space for a result of " + result.length + " bytes"));
             } else {
-                running.add(new Reply(index, Status.OK, result));
+                running.add(new Reply(index, Status.OK, HistoryCheck.payloadOf(node, item, result)));
             }
         });
     }
@@ -135,8 +141,10 @@ public final class Dispatcher {
             read = CompletableFuture.failedFuture(e);
         }
         running.track(index, read);
-        var unused = read.whenComplete((answer, failure) ->
-                running.add(failure == null ? answered(running, index, answer) : readFailed(index, failure)));
+        // While the read waited, the node may have followed a forced membership into another history.
+        var unused = read.whenComplete((answer, failure) -> running.add(HistoryCheck.refusal(node, item)
+                .map(foreign -> failed(index, foreign))
+                .orElseGet(() -> failure == null ? answered(running, index, answer) : readFailed(index, failure))));
     }
 
     private Reply answered(RunningBatch running, int index, byte[] answer) {
@@ -181,6 +189,9 @@ public final class Dispatcher {
                 default -> refused.reason().isRetryable() ? Status.BUSY : Status.INVALID;
             };
             return Reply.of(index, status, message(failure));
+        }
+        if (failure instanceof RequestRejectedException) {
+            return Reply.of(index, Status.OTHER_HISTORY, message(failure));
         }
         boolean notApplied = failure instanceof RaftException e && e.outcome() == Outcome.NOT_APPLIED;
         return Reply.of(index, notApplied ? Status.UNAVAILABLE : Status.UNKNOWN, message(failure));

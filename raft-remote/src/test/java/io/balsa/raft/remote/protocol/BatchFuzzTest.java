@@ -33,6 +33,23 @@ class BatchFuzzTest {
     }
 
     @Test
+    void historiesTravelInALastItemThatEarlierEndpointsCanDecode() {
+        Item read = new Item(Item.Kind.LEASE_READ, 4, 5, new byte[] {6});
+        byte[] bytes = new Batch("a", 2, 3, List.of(read, read.in(7))).encode();
+
+        assertThat(bytes)
+                .asHexString()
+                .isEqualTo(("01 00000001 61 00000002 00000003 00000003"
+                                + " 02 00000004 0000000000000005 00000001 06".repeat(2)
+                                + " 00 00000000 0000000000000000 0000000B 00 0001 0000000000000007")
+                        .replace(" ", ""));
+        assertThat(Batch.decode(bytes).items()).extracting(Item::history).containsExactly(Item.UNBOUND, 7L);
+        assertThat(new ResultWithHistory(7, new byte[] {1}).encode())
+                .asHexString()
+                .isEqualTo("00000000000000000701");
+    }
+
+    @Test
     void aMutatedBatchIsRejectedOrDecodesToExactlyItsBytes() {
         int rejected = 0;
         for (int round = 0; round < ROUNDS; round++) {
@@ -40,7 +57,8 @@ class BatchFuzzTest {
                             List.of(Item.Kind.values()).get(random.nextInt(4)),
                             random.nextInt(9),
                             random.nextInt(9),
-                            payload()))
+                            payload(),
+                            random.nextInt(2)))
                     .limit(random.nextInt(5))
                     .toList();
             byte[] bytes = mutate(new Batch("", 100, random.nextInt(), items).encode());
