@@ -40,7 +40,8 @@ final class Delivery {
             Reply.Status.TOO_LARGE,
             Reply.Status.FORBIDDEN,
             Reply.Status.INVALID,
-            Reply.Status.QUERY_FAILED);
+            Reply.Status.QUERY_FAILED,
+            Reply.Status.OTHER_HISTORY);
 
     private final ClientSettings settings;
     private final Environment environment;
