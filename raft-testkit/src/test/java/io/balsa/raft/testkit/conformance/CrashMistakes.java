@@ -215,8 +215,9 @@ final class CrashMistakes {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     try {
+                        disk.list(); // FileStorage repeats a failed read of a file, so one failure would not show
                         return super.read(from, to, maxBytes);
-                    } catch (StorageException e) {
+                    } catch (IOException | StorageException e) {
                         return List.of();
                     }
                 }
