@@ -31,6 +31,8 @@ final class ServerEpisodes {
                 new Episode("corruption", busy::corruptLog),
                 new Episode("rejoin", replicas::deleteAndRejoin),
                 new Episode("late join", replicas::joinLate),
+                new Episode("lost sector", storage::loseSector),
+                new Episode("corrupt snapshot", storage::corruptSnapshot),
                 new Episode("catch-up", storage::catchUp),
                 new Episode("congestion", links::congest),
                 new Episode("late signals", links::delaySignals),
