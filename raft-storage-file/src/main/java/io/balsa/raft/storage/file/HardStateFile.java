@@ -41,15 +41,13 @@ final class HardStateFile implements Closeable {
     private final DiskFile file;
     private final NodeIdentity identity;
     private final boolean slotLost;
-    private final BadBlocks badBlocks;
     private long logSynced;
     private Slot newest;
 
     private record Slot(int place, long version, HardState state, long logSynced) {}
 
-    private HardStateFile(DiskFile file, NodeIdentity identity, List<Slot> slots, BadBlocks badBlocks) {
+    private HardStateFile(DiskFile file, NodeIdentity identity, List<Slot> slots) {
         this.file = file;
-        this.badBlocks = badBlocks;
         this.identity = identity;
         this.newest = slots.stream().max(BY_AGE).orElseThrow();
         this.slotLost = slots.size() < 2;
@@ -77,13 +75,17 @@ final class HardStateFile implements Closeable {
                 long at = (long) place * SLOT_DISTANCE;
                 decode(place, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
                         .ifPresent(slots::add);
+                if (!bad.isEmpty()) { // unlike a torn slot, it may hold a vote that was sent
+                    throw new CorruptionException(
+                            disk.toString(), FileNames.HARD_STATE, at, 0, "a term and vote slot cannot be read");
+                }
             }
             if (slots.isEmpty()) {
                 throw new CorruptionException(
                         disk.toString(), FileNames.HARD_STATE, 0, 0, "both term and vote slots are corrupt");
             }
             opened = true;
-            return new HardStateFile(file, identity, slots, bad);
+            return new HardStateFile(file, identity, slots);
         } finally {
             if (!opened) {
                 file.close();
@@ -146,16 +148,8 @@ final class HardStateFile implements Closeable {
     }
 
     private void write(Slot slot) throws IOException {
-        file.writeAll(bytesOf(slot), (long) slot.place * SLOT_DISTANCE);
+        file.writeAll(encode(slot, identity), (long) slot.place * SLOT_DISTANCE);
         file.force();
-    }
-
-    /** Only a write of the whole block repairs a bad one. */
-    private ByteBuffer bytesOf(Slot slot) {
-        ByteBuffer bytes = encode(slot, identity);
-        return badBlocks.isEmpty()
-                ? bytes
-                : ByteBuffer.allocate(SLOT_DISTANCE).put(bytes).clear();
     }
 
     private static ByteBuffer encode(Slot slot, NodeIdentity identity) {

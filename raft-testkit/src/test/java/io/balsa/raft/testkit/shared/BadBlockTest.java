@@ -62,9 +62,9 @@ class BadBlockTest {
             stop(store, stop);
             disk.breakBlock(block.file, block.offset);
 
-            // As with a flipped bit, a crashed store refuses to open if its log names a term and vote that are lost.
-            if (stop == Stop.CRASH && block.equals(new Block("hard-state", BLOCK_BYTES))) {
-                assertThatThrownBy(() -> open(store)).hasMessageContaining("the newest term and vote are lost");
+            // The slots are not copies of each other, so the unreadable one may hold the newest vote.
+            if (block.file.equals("hard-state")) {
+                assertThatThrownBy(() -> open(store)).hasMessageContaining("a term and vote slot cannot be read");
             } else {
                 assertRecovers(store, block);
             }
