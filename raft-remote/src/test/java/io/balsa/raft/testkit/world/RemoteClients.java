@@ -64,7 +64,8 @@ public final class RemoteClients implements HostClient.Factory {
 
         @Override
         public CompletableFuture<byte[]> read(int group, ReadPolicy policy, long minIndex) {
-            return translated(core.send(new Item(Item.Kind.of(policy), group, minIndex, new byte[0])));
+            long history = core.origins().historyOf(group, minIndex);
+            return translated(core.send(new Item(Item.Kind.of(policy), group, minIndex, new byte[0], history)));
         }
 
         /** The testkit does not know rejections, which promise that a request took no effect. */
