@@ -38,6 +38,7 @@
     <module>integrations/ledger-example</module>
     <module>integrations/raft-spring-boot-starter</module>
     <module>raft-examples</module>
+    <module>compatibility</module>
     <module>benchmarks</module>
   </modules>
 
@@ -50,6 +51,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <jackson.version>3.1.8</jackson.version>
     <micrometer.version>1.16.9</micrometer.version>
+    <spring-boot.version>4.0.10</spring-boot.version>
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.5.21</logback.version>
     <jmh.version>1.37</jmh.version>

@@ -75,6 +75,19 @@ libraries() {
     done
 }
 
+baselines() {
+    awk 'NF && !/^#/ { print $1 }' .ci/baselines
+}
+
+# Prints the Maven option that gives the compatibility tests the trees that ".ci/compatibility baselines" builds.
+baselines_option() {
+    local commit trees=
+    for commit in $(baselines); do
+        trees+=${trees:+:}$PWD/target/baselines/$commit
+    done
+    echo "-Dbaselines=$trees"
+}
+
 # copy_sources DIRECTORY [PATH...]: copies the files that git does not ignore.
 copy_sources() {
     rm -rf "$1"

@@ -13,10 +13,6 @@
   <name>Balsa Spring Boot starter</name>
   <description>Runs a Balsa node in a Spring Boot application</description>
 
-  <properties>
-    <spring-boot.version>4.0.10</spring-boot.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

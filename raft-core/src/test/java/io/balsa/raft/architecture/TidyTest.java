@@ -40,7 +40,13 @@ final class TidyTest {
 
     /** The modules that are not libraries. Programs may print and wait. */
     private static final Set<String> NOT_LIBRARY = Set.of(
-            "raft-bom", "raft-cli", "raft-examples", "integrations/ledger-example", "benchmarks", "benchmarks/peers");
+            "raft-bom",
+            "raft-cli",
+            "raft-examples",
+            "integrations/ledger-example",
+            "compatibility",
+            "benchmarks",
+            "benchmarks/peers");
 
     private static final List<String> LIBRARY = SourceFile.modules().stream()
             .filter(module -> !NOT_LIBRARY.contains(module))

@@ -7,6 +7,7 @@ import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
 import io.balsa.raft.remote.admin.HttpAnswer;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -16,22 +17,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Runs this build against a released {@code kvstore.jar}, which {@code .ci/compatibility} builds. The storage tests use
+ * Runs this build against each released {@code kvstore.jar}, which {@code .ci/compatibility} builds. The storage tests use
  * a single node, because repair from peers would hide a file that can no longer be read.
  */
 @Tag("compatibility")
+@ParameterizedClass
+@MethodSource("releasedJars")
 @DisplayName("Given a released version, this build")
 class CompatibilityIT {
 
@@ -44,9 +51,10 @@ class CompatibilityIT {
         SIGKILL
     }
 
-    private final Path oldJar = Path.of(
-            Objects.requireNonNull(System.getProperty("baseline.jar"), "no baseline.jar: run .ci/compatibility"));
     private final Path newJar = Jar.path();
+
+    @Parameter
+    private Path oldJar;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -54,6 +62,12 @@ class CompatibilityIT {
     private LocalCluster cluster;
     private Operator operator;
     private KvClient client;
+
+    static Stream<Path> releasedJars() {
+        String trees = Objects.requireNonNull(System.getProperty("baselines"), "no baselines: run .ci/compatibility");
+        return Stream.of(trees.split(File.pathSeparator, -1))
+                .map(tree -> Path.of(tree, "raft-examples", "target", "kvstore.jar"));
+    }
 
     @AfterEach
     void stopCluster() throws IOException {

@@ -1,0 +1,197 @@
+package io.balsa.raft.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.compatibility.driver.Client;
+import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HttpCallException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
+import tools.jackson.databind.JsonNode;
+
+/** Processes of {@link Server} and {@link Client}, each of any build. This build's admin client operates them. */
+final class MixedCluster implements AutoCloseable {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Server.Kind kind;
+    private final Path directory;
+    private final List<URI> peers;
+    private final List<URI> endpoints;
+    private final Map<Integer, Program> servers = new TreeMap<>();
+    private final List<Program> clients = new ArrayList<>();
+    private final List<Integer> groups = new ArrayList<>();
+    private final AdminClient admin;
+
+    MixedCluster(Server.Kind kind, int size, Path directory) throws IOException {
+        this.kind = kind;
+        this.directory = directory;
+        List<URI> free = LocalCluster.freeAddresses(2 * size);
+        peers = free.subList(0, size);
+        endpoints = free.subList(size, 2 * size);
+        admin = AdminClient.builder().servers(endpoints).timeout(PATIENCE).build();
+    }
+
+    /** Starts all servers, with one group of each database on hosts, and a client of each of {@code clientBuilds}. */
+    void bootstrap(Build build, List<Build> clientBuilds) throws IOException {
+        for (int id = 1; id <= peers.size(); id++) {
+            launch(id, build);
+        }
+        for (Build client : clientBuilds) {
+            List<String> arguments = List.of(client.name(), endpoint(1).toString());
+            clients.add(new Program(client, directory.resolve("clients"), Client.class, arguments));
+        }
+        for (Program server : servers.values()) {
+            server.awaitOk();
+        }
+        for (int group : kind == Server.Kind.HOST ? List.of(0, 1, 2) : List.of(0)) {
+            addGroup(group);
+        }
+    }
+
+    void addGroup(int group) throws IOException {
+        if (kind == Server.Kind.HOST) {
+            endpoints.forEach(endpoint -> admin.host(endpoint).create(group, members()));
+        }
+        groups.add(group);
+        tellClients("use-group", Integer.toString(group));
+        // A new group activates its level by itself. Databases take no snapshots until then.
+        eventually(() -> assertThat(libraryLevel(group)).isGreaterThan(1));
+    }
+
+    void start(int id, Build build) throws IOException {
+        launch(id, build).awaitOk();
+    }
+
+    private Program launch(int id, Build build) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(
+                kind.name(),
+                Integer.toString(id),
+                data(id).toString(),
+                endpoint(id).toString()));
+        peers.forEach(peer -> arguments.add(peer.toString()));
+        Program server = new Program(build, data(id), Server.class, arguments);
+        servers.put(id, server);
+        return server;
+    }
+
+    void terminate(int id) {
+        servers.get(id).terminate();
+        servers.remove(id);
+    }
+
+    void kill(int id) {
+        servers.remove(id).close();
+    }
+
+    /** Runs a command of {@link Client} in each client. */
+    void tellClients(String... words) throws IOException {
+        for (Program client : clients) {
+            client.run(words);
+        }
+    }
+
+    List<Program> clients() {
+        return List.copyOf(clients);
+    }
+
+    /** Has each client write, read and repeat old commands in every group. */
+    void check() throws IOException {
+        tellClients("check");
+    }
+
+    /** Makes a server lead every group and serve the clients, and checks that all others follow without a problem. */
+    void lead(int id) throws IOException {
+        for (int group : groups) {
+            eventually(() -> {
+                if (!status(id, group).path("role").asString().equals("leader")) {
+                    admin.group(group).transferLeadership(id);
+                }
+            });
+        }
+        check();
+        for (int group : groups) {
+            long committed = status(id, group).path("commitIndex").asLong();
+            for (int server : servers.keySet()) {
+                eventually(() -> {
+                    JsonNode health = admin.group(group).health(endpoint(server));
+                    assertThat(health.path("appliedIndex").asLong()).isGreaterThanOrEqualTo(committed);
+                    assertThat(health.path("problems")).as("%s", health).isEmpty();
+                });
+            }
+        }
+    }
+
+    /** Takes a snapshot of each group on every running server, and returns the lowest indexes by group. */
+    Map<Integer, Long> snapshot() {
+        Map<Integer, Long> indexes = new TreeMap<>();
+        for (int group : groups) {
+            for (int id : servers.keySet()) {
+                JsonNode snapshot = admin.group(group).snapshot(endpoint(id));
+                indexes.merge(group, snapshot.path("index").asLong(), Math::min);
+            }
+        }
+        return indexes;
+    }
+
+    void activate(int group, int level) {
+        admin.group(group).activate(OptionalInt.of(level), OptionalInt.empty());
+    }
+
+    int libraryLevel(int group) {
+        return admin.group(group).features().path("active").path("library").asInt();
+    }
+
+    JsonNode status(int id, int group) {
+        return admin.group(group).status(endpoint(id));
+    }
+
+    List<Integer> groups() {
+        return List.copyOf(groups);
+    }
+
+    List<Member> members() {
+        return IntStream.range(0, peers.size())
+                .mapToObj(i -> Member.of(i + 1, peers.get(i).toString()))
+                .toList();
+    }
+
+    AdminClient admin() {
+        return admin;
+    }
+
+    URI endpoint(int id) {
+        return endpoints.get(id - 1);
+    }
+
+    Path data(int id) {
+        return directory.resolve("server-" + id);
+    }
+
+    static void eventually(ThrowingRunnable assertion) {
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreException(HttpCallException.class)
+                .untilAsserted(assertion);
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(Program::close);
+        servers.values().forEach(Program::close);
+    }
+}

@@ -1,0 +1,62 @@
+package io.balsa.raft.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.compatibility.names.NameCollector;
+import io.balsa.raft.compatibility.names.NameList;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares this build with the recorded lists. With {@code -Dnames.record}, it first adds the latest release's names to them. */
+@Tag("compatibility")
+@DisplayName("This build keeps the released names")
+class ReleasedNamesIT {
+
+    private static final Path RECORDED = Path.of("released");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @TestFactory
+    Stream<DynamicTest> keepsNames() throws IOException {
+        if (Boolean.getBoolean("names.record")) {
+            List<Build> releases = Build.releases();
+            addToRecorded(collect(releases.get(releases.size() - 1)));
+        }
+
+        Path current = collect(Build.CURRENT);
+
+        return NameCollector.LISTS.stream()
+                .map(list -> DynamicTest.dynamicTest(list, () -> {
+                    NameList released = NameList.read(RECORDED.resolve(list));
+                    assertThat(released.isEmpty()).isFalse();
+                    assertThat(released.missingFrom(NameList.read(current.resolve(list))))
+                            .as("removed or renamed, but listed in %s", RECORDED.resolve(list))
+                            .isEmpty();
+                }));
+    }
+
+    private Path collect(Build build) throws IOException {
+        Path lists = directory.resolve(build.name());
+        try (Program collector = new Program(build, lists, NameCollector.class, List.of(lists.toString()))) {
+            collector.awaitOk();
+        }
+        return lists;
+    }
+
+    private static void addToRecorded(Path lists) throws IOException {
+        for (String list : NameCollector.LISTS) {
+            NameList all = NameList.read(RECORDED.resolve(list));
+            all.addAll(NameList.read(lists.resolve(list)));
+            all.write(RECORDED.resolve(list));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.balsa.raft.compatibility;
+
+import static io.balsa.raft.compatibility.Build.CURRENT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.remote.admin.HttpCallException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One client of each version keeps its sessions from the first step to the last, so each meets both endpoints. */
+@Tag("compatibility")
+@ParameterizedClass
+@MethodSource("io.balsa.raft.compatibility.Build#releases")
+@DisplayName("Given a cluster of a release, this build")
+class RollingUpgradeIT {
+
+    @Parameter
+    private Build release;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    private MixedCluster cluster;
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROCKSDB_NODE", "HOST"})
+    @DisplayName("replaces it server by server, and applies each command of old and new clients once")
+    void upgradesUnderClients(Server.Kind kind) throws IOException {
+        cluster = new MixedCluster(kind, 3, directory);
+        cluster.bootstrap(release, List.of(release, CURRENT));
+        cluster.lead(3);
+        runTools();
+
+        restartBehindSnapshot(1, CURRENT); // old leader, new follower
+        cluster.lead(1);
+        assertNewLevelRefused();
+        restartBehindSnapshot(2, release); // new leader, old follower
+        cluster.lead(2);
+
+        cluster.lead(1);
+        underLoad(() -> cluster.kill(1));
+        cluster.start(1, release); // rollback
+        cluster.lead(1);
+
+        upgrade(1);
+        upgrade(2);
+        if (kind == Server.Kind.HOST) {
+            cluster.addGroup(4); // bootstrapped by both versions
+        }
+        cluster.lead(3);
+        upgrade(3);
+
+        cluster.tellClients("start-load");
+        cluster.groups().forEach(group -> cluster.activate(group, Levels.LATEST_LIBRARY));
+        cluster.tellClients("stop-load");
+        restartBehindSnapshot(1, CURRENT);
+        cluster.lead(1);
+        runTools();
+    }
+
+    /** Stops the leader. While server 2 is down, every commit needs both versions. */
+    private void upgrade(int id) throws IOException {
+        cluster.lead(id);
+        underLoad(() -> cluster.terminate(id));
+        cluster.start(id, CURRENT);
+        cluster.lead(id);
+    }
+
+    private void underLoad(Runnable stop) throws IOException {
+        cluster.tellClients("start-load");
+        stop.run();
+        cluster.tellClients("stop-load");
+        cluster.check();
+    }
+
+    private void restartBehindSnapshot(int id, Build build) throws IOException {
+        cluster.terminate(id);
+        cluster.check();
+        Map<Integer, Long> snapshots = cluster.snapshot();
+        cluster.start(id, build);
+        snapshots.forEach((group, index) -> MixedCluster.eventually(
+                () -> assertThat(cluster.status(id, group).path("snapshotIndex").asLong())
+                        .as("server %d installs a snapshot of group %d", id, group)
+                        .isGreaterThanOrEqualTo(index)));
+    }
+
+    private void assertNewLevelRefused() {
+        if (cluster.libraryLevel(0) < Levels.LATEST_LIBRARY) {
+            assertThatExceptionOfType(HttpCallException.class)
+                    .isThrownBy(() -> cluster.activate(0, Levels.LATEST_LIBRARY))
+                    .satisfies(refused -> assertThat(refused.status()).isEqualTo(409));
+        }
+    }
+
+    /** Runs both versions of {@code balsa.jar}. */
+    private void runTools() throws IOException {
+        String endpoint = cluster.endpoint(1).toString();
+        for (String command : List.of("status", "doctor", "members", "features")) {
+            cluster.tellClients("balsa", command, "--cluster", endpoint);
+        }
+        for (Program client : cluster.clients()) {
+            Path backups = Files.createTempDirectory(directory, "backup");
+            String file = backups.resolve("backup").toString();
+            client.run("balsa", "backup", file, "--cluster", endpoint);
+            // This build restores the backups of both versions.
+            String data = backups.resolve("restored").toString();
+            String address = cluster.members().get(0).address();
+            cluster.clients().get(1).run("balsa", "restore", file, "--data", data, "--id", "1", "--address", address);
+        }
+    }
+}

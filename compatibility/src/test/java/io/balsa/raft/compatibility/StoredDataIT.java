@@ -1,0 +1,126 @@
+package io.balsa.raft.compatibility;
+
+import static io.balsa.raft.compatibility.Build.CURRENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.compatibility.driver.Database;
+import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.remote.admin.HostClient;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Uses a single server, because repair from peers would hide a file that can no longer be read. */
+@Tag("compatibility")
+@ParameterizedClass
+@MethodSource("io.balsa.raft.compatibility.Build#releases")
+@DisplayName("Given the files of a release, this build")
+class StoredDataIT {
+
+    private static final int FORMAT_OFFSET = 8;
+    private static final int DELETED_GROUP = 9;
+
+    @Parameter
+    private Build release;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    private MixedCluster cluster;
+
+    @AfterEach
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @ParameterizedTest(name = "{0} in format {1}")
+    @CsvSource({"MEMORY_NODE, 1", "SQLITE_NODE, 2", "ROCKSDB_NODE, 2", "HOST, 3"})
+    @DisplayName("continues with their data and sessions, and can be rolled back until a new level is active")
+    void continuesWithStoredData(Server.Kind kind, int format) throws IOException {
+        cluster = new MixedCluster(kind, 1, directory);
+        cluster.bootstrap(release, List.of(release));
+        HostClient host = cluster.admin().host(cluster.endpoint(1));
+        if (kind == Server.Kind.HOST) {
+            host.create(DELETED_GROUP, cluster.members());
+            host.destroy(DELETED_GROUP);
+        }
+        Map<Integer, Long> snapshots = writeSnapshotAndTail();
+        cluster.kill(1);
+        assertThat(storedFormat()).isEqualTo(format);
+
+        start(CURRENT, snapshots);
+        snapshots = writeSnapshotAndTail();
+        cluster.terminate(1);
+
+        start(release, snapshots);
+        assertDatabasesResumed(kind);
+        snapshots = writeSnapshotAndTail();
+        cluster.terminate(1);
+
+        start(CURRENT, snapshots);
+        assertDatabasesResumed(kind);
+        cluster.check();
+        cluster.groups().forEach(group -> cluster.activate(group, Levels.LATEST_LIBRARY));
+        snapshots = writeSnapshotAndTail();
+        cluster.kill(1);
+
+        start(CURRENT, snapshots);
+        cluster.check();
+        if (kind == Server.Kind.HOST) {
+            assertThat(host.group(DELETED_GROUP).path("state").asString()).isEqualTo("deleted");
+        }
+    }
+
+    private Map<Integer, Long> writeSnapshotAndTail() throws IOException {
+        cluster.check();
+        Map<Integer, Long> snapshots = cluster.snapshot();
+        cluster.check();
+        return snapshots;
+    }
+
+    private void start(Build build, Map<Integer, Long> snapshots) throws IOException {
+        cluster.start(1, build);
+        snapshots.forEach((group, index) -> MixedCluster.eventually(() -> {
+            assertThat(cluster.status(1, group).path("snapshotIndex").asLong()).isEqualTo(index);
+            assertThat(cluster.status(1, group).path("role").asString()).isEqualTo("leader");
+        }));
+    }
+
+    /** A database that was discarded and rebuilt would serve the same data, but would have replayed the log's tail. */
+    private void assertDatabasesResumed(Server.Kind kind) {
+        for (int group : cluster.groups()) {
+            long last = cluster.status(1, group).path("lastIndex").asLong();
+            MixedCluster.eventually(() -> assertThat(
+                            cluster.status(1, group).path("appliedIndex").asLong())
+                    .isGreaterThanOrEqualTo(last));
+            long replayed = cluster.admin()
+                    .http()
+                    .sendTo(cluster.endpoint(1), "GET", Server.APPLIED_ROUTE + "?group=" + group)
+                    .json()
+                    .path("applied")
+                    .asLong();
+            assertThat(replayed == 0)
+                    .as("group %d resumed; it replayed %d commands", group, replayed)
+                    .isEqualTo(kind.database(group) != Database.MEMORY);
+        }
+    }
+
+    private int storedFormat() throws IOException {
+        byte[] identity = Files.readAllBytes(cluster.data(1).resolve("raft").resolve("identity"));
+        return ByteBuffer.wrap(identity).getInt(FORMAT_OFFSET);
+    }
+}

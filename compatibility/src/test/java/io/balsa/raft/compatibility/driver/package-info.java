@@ -1,0 +1,4 @@
+/**
+ * Programs that run on the jars of this build or of a released one. They may use only what the second release exported.
+ */
+package io.balsa.raft.compatibility.driver;

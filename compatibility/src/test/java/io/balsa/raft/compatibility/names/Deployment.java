@@ -1,0 +1,115 @@
+package io.balsa.raft.compatibility.names;
+
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.examples.kvstore.KvStoreMain;
+import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The servers that the request scripts address, all in this process. {@code $NAME} stands for a server's client address
+ * and {@code $NAME_peer} for its peer address.
+ */
+final class Deployment {
+
+    /** {@code kv2} and {@code kv3} wait to join {@code kv1}. Nothing listens at {@code absent}. */
+    private static final List<String> SERVERS =
+            List.of("kv1", "kv2", "kv3", "node", "host1", "host2", "host3", "absent");
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
+
+    private final Map<String, String> variables = new HashMap<>();
+    private final StringWriter kvStoreOutput = new StringWriter();
+    private final Path directory;
+    private final Server node;
+    private final List<Server> hosts;
+
+    Deployment(Path directory) throws IOException {
+        this.directory = directory;
+        variables.put("dir", directory.toString());
+        List<URI> free = LocalCluster.freeAddresses(2 * SERVERS.size());
+        for (int i = 0; i < SERVERS.size(); i++) {
+            variables.put(SERVERS.get(i), free.get(2 * i).toString());
+            variables.put(SERVERS.get(i) + "_peer", free.get(2 * i + 1).toString());
+        }
+        variables.put("kv2_alias", "http://localhost:" + uri("kv2_peer").getPort());
+        Files.writeString(directory.resolve("batch"), "{\"commands\": [{\"op\": \"increment\", \"key\": \"n\"}]}");
+        Stream.of(1, 2, 3).forEach(this::startKvStore);
+        node = new Server(
+                Server.Kind.MEMORY_NODE, 1, directory.resolve("node"), uri("node"), List.of(uri("node_peer")));
+        List<URI> peers = List.of(uri("host1_peer"), uri("host2_peer"), uri("host3_peer"));
+        hosts = Stream.of(1, 2, 3)
+                .map(id -> new Server(Server.Kind.HOST, id, directory.resolve("host" + id), uri("host" + id), peers))
+                .toList();
+    }
+
+    private void startKvStore(int id) {
+        String name = "kv" + id;
+        String line =
+                "server --json --ui --lease-reads --id %d --peers 1=$kv1_peer --listen %s --http %s --data $dir/%s"
+                        .formatted(
+                                id,
+                                uri(name + "_peer").getAuthority(),
+                                uri(name).getAuthority(),
+                                name);
+        String[] arguments = words(id == 1 ? line : line + " --join");
+        PrintWriter out = new PrintWriter(id == 1 ? kvStoreOutput : new StringWriter(), true);
+        new Thread(() -> KvStoreMain.commandLine().setOut(out).execute(arguments), name).start();
+    }
+
+    /** What {@code kvstore server --json} has printed. */
+    String kvStoreOutput() {
+        return kvStoreOutput.toString();
+    }
+
+    RaftNode node() {
+        return node.node();
+    }
+
+    RaftHost host() {
+        return hosts.get(0).host();
+    }
+
+    /** Stops the node and the hosts, and corrupts a copy of the node's store in {@code $dir/corrupt}. */
+    void stopAndCorrupt() throws IOException {
+        node.close();
+        hosts.forEach(Server::close);
+        Path copy = Files.createDirectory(directory.resolve("corrupt"));
+        try (Stream<Path> files = Files.list(directory.resolve("node").resolve("raft"))) {
+            for (Path file : files.toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                if (file.toString().endsWith(".snap")) {
+                    bytes[bytes.length - 1] ^= 1;
+                }
+                Files.write(copy.resolve(file.getFileName()), bytes);
+            }
+        }
+    }
+
+    String[] words(String line) {
+        return Stream.of(line.split(" ", -1)).map(this::expand).toArray(String[]::new);
+    }
+
+    String expand(String text) {
+        return VARIABLE.matcher(text)
+                .replaceAll(name ->
+                        Matcher.quoteReplacement(Objects.requireNonNull(variables.get(name.group(1)), name.group())));
+    }
+
+    private URI uri(String variable) {
+        return URI.create(variables.get(variable));
+    }
+}
