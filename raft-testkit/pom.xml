@@ -22,6 +22,8 @@
     <executable.main>io.balsa.raft.testkit.cli.TestkitMain</executable.main>
     <!-- The report is about this module only, and simulations are slower when the core is measured with it. -->
     <coverage.of>io.balsa.raft.testkit.*</coverage.of>
+    <!-- The tests that wait on the real clock. .ci/run runs all others at idle priority, where they can stall for minutes. -->
+    <real.time.tests>**/junit/*Test.java,**/conformance/*Test.java,**/cli/*Test.java,**/SharedFileStorageTest.java</real.time.tests>
   </properties>
 
   <dependencies>
@@ -104,6 +106,42 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Runs only this module's real-time tests. -->
+      <id>real-time</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>${real.time.tests}</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs this module's other tests, even if skipTests skips those of the modules that it needs. -->
+      <id>virtual-time</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+              <excludes>
+                <exclude>${real.time.tests}</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Searches for seeds that kill each planted bug, and does nothing else: see docs/simulation.md. -->
       <id>mutants</id>
