@@ -130,8 +130,7 @@ public final class RaftCore implements Input.Handler {
         Ready ready = new Ready(
                 number,
                 outbox.takeMessages(),
-                toWrite,
-                log.takeRepairEnd(),
+                new Ready.Metadata(toWrite, log.takeRepairEnd()),
                 log.takeUnwritten(number),
                 outbox.takeMessagesAfterSync(currentTerm()),
                 outbox.takeLoads(),

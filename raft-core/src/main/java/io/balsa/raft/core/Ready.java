@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>sends {@code messages}, at once: a leader may send an entry before its own disk has it (section 10.2.1);
- *   <li>writes {@code hardState}, then {@code entries}, each dropping what the log holds from its first index on, and
+ *   <li>writes {@code metadata}, then {@code entries}, each dropping what the log holds from its first index on, and
  *       makes both durable;
  *   <li>only then sends {@code messagesAfterSync}, and steps {@link Input.Persisted}. Several Readies may share a sync:
  *       then an acknowledgement of entries that a later one of them overwrites, and a message of a term below the last
@@ -27,8 +27,7 @@ import java.util.Optional;
  *
  * @param number 1, 2, 3, …
  * @param messages to be sent at once
- * @param hardState to be written; empty if it is as before
- * @param endsRepair whether the storage is to record that its log is complete again; written with {@code hardState}
+ * @param metadata to be written
  * @param entries to be written
  * @param messagesAfterSync to be sent when all that was to be written up to here is durable
  * @param loads to be made
@@ -41,8 +40,7 @@ import java.util.Optional;
 public record Ready(
         long number,
         List<Message> messages,
-        Optional<HardState> hardState,
-        boolean endsRepair,
+        Metadata metadata,
         List<EntryRun> entries,
         List<AfterSync> messagesAfterSync,
         List<Load> loads,
@@ -50,6 +48,14 @@ public record Ready(
         List<EntryRun> committed,
         List<Notice> notices,
         Standing standing) {
+
+    /**
+     * What is stored beside the log.
+     *
+     * @param hardState empty if it is unchanged
+     * @param endsRepair whether the storage is to record that its log is complete again
+     */
+    public record Metadata(Optional<HardState> hardState, boolean endsRepair) {}
 
     /**
      * What a server is at a moment.
@@ -61,6 +67,16 @@ public record Ready(
      * @param lastIndex where the log ends
      */
     public record Standing(RaftRole role, long term, Optional<NodeId> leader, long commitIndex, long lastIndex) {}
+
+    /** The term and vote to write; empty if they are unchanged. */
+    public Optional<HardState> hardState() {
+        return metadata.hardState;
+    }
+
+    /** Whether to record the end of a repair. */
+    public boolean endsRepair() {
+        return metadata.endsRepair;
+    }
 
     /** What it does. */
     public RaftRole role() {
@@ -89,8 +105,8 @@ public record Ready(
 
     /** Whether there is anything to write. */
     public boolean mustSync() {
-        return hardState.isPresent()
-                || endsRepair
+        return hardState().isPresent()
+                || endsRepair()
                 || !entries.isEmpty()
                 || snapshots.install().isPresent();
     }

@@ -31,7 +31,7 @@ public record SessionScope(int libraryLevel, long historyId) {
 
     /** The id of the session that is opened at this index. A history counts its ids from an offset of its own. */
     long idAt(long index) {
-        return bindsSessions() ? BOUND | (((historyId * GOLDEN_RATIO >>> 2) + index) & (BOUND - 1)) : index;
+        return bindsSessions() ? BOUND | ((((historyId * GOLDEN_RATIO) >>> 2) + index) & (BOUND - 1)) : index;
     }
 
     /** Whether this session id is bound to a history, so that no other history gives it out. */

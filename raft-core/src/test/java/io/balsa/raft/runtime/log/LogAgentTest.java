@@ -81,8 +81,7 @@ class LogAgentTest {
         return new Ready(
                 number,
                 List.of(),
-                hardState,
-                false,
+                new Ready.Metadata(hardState, false),
                 entries,
                 List.of(messages),
                 List.of(),

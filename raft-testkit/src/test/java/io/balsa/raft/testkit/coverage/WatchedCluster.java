@@ -149,8 +149,7 @@ final class WatchedCluster {
                     new Ready(
                             number,
                             messages,
-                            state,
-                            false,
+                            new Ready.Metadata(state, false),
                             entries,
                             List.of(),
                             List.of(),

@@ -78,8 +78,7 @@ class CatchUpRulesTest {
                 new Ready(
                         1,
                         List.of(),
-                        Optional.empty(),
-                        false,
+                        new Ready.Metadata(Optional.empty(), false),
                         List.of(run),
                         List.of(),
                         List.of(),

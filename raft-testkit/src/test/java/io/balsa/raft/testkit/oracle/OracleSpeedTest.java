@@ -94,8 +94,7 @@ class OracleSpeedTest {
         return new Ready(
                 ++number,
                 List.of(messages),
-                Optional.empty(),
-                false,
+                new Ready.Metadata(Optional.empty(), false),
                 entries,
                 List.of(),
                 List.of(),
@@ -121,8 +120,7 @@ class OracleSpeedTest {
         Ready won = new Ready(
                 ++number,
                 List.of(),
-                Optional.empty(),
-                false,
+                new Ready.Metadata(Optional.empty(), false),
                 List.of(noOp(1, 1)),
                 List.of(),
                 List.of(),

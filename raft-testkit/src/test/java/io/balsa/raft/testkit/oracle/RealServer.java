@@ -147,8 +147,7 @@ final class RealServer {
         return new Ready(
                 number,
                 List.of(),
-                state,
-                false,
+                new Ready.Metadata(state, false),
                 entries,
                 List.of(),
                 List.of(),

@@ -277,8 +277,7 @@ final class Stage {
             Ready ready = new Ready(
                     ++actor.number,
                     messages,
-                    hardState,
-                    false,
+                    new Ready.Metadata(hardState, false),
                     entries,
                     none,
                     List.of(),
