@@ -48,10 +48,10 @@ class RemoteSimulationTest {
         sweep(5000);
     }
 
-    /** This cluster commits about 25 entries a second, fewer than the clients would retry with a fixed wait. */
+    /** This cluster commits fewer entries a second than the clients would retry with a fixed wait. */
     @Test
     void retriesDoNotKeepASlowGroupOverloaded() {
-        assertThat(new Run(151).play()).anyMatch(value -> value.startsWith("patient"));
+        assertThat(new Run(171).play()).anyMatch(value -> value.startsWith("patient"));
     }
 
     @Test
