@@ -160,7 +160,8 @@ class SendingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("replaces a snapshot that cannot be read although nothing was applied since, and reports it until then")
+    @DisplayName(
+            "replaces a snapshot that cannot be read although nothing was applied since, and reports it until then")
     void replacesAnUnreadableSnapshot() {
         leader.storage.fail("piece at");
         leader.trace.clear();

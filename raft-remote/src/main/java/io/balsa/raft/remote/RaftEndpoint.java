@@ -275,8 +275,8 @@ public final class RaftEndpoint implements AutoCloseable {
             List<Route> routes = routes(live);
             Router router = new Router(routes, effectiveAccess(), limits);
             int maxRequests = (routes.size() + 1) * limits.maxConcurrentRequests(); // refused uploads count as a route
-            JettyListener listener = new JettyListener(
-                    "raft-" + groups.self().value() + "-endpoint", address, tls, maxRequests, router);
+            JettyListener listener =
+                    new JettyListener("raft-" + groups.self().value() + "-endpoint", address, tls, maxRequests, router);
             URI uri = EndpointAddress.parse(
                     advertised.orElse(local.getHost() + ":" + listener.port()), tls.isPresent() ? "https" : "http");
             return new RaftEndpoint(groups, uri, router, live, Optional.of(listener));

@@ -47,7 +47,13 @@ public final class LogAgent extends AbstractAgent {
         /** The part to retry. Repeating its hard state and snapshot is harmless. */
         Write from(int run) {
             return new Write(
-                    number, hardState, endsRepair, snapshots, entries.subList(run, entries.size()), messagesAfterSync, mustSync);
+                    number,
+                    hardState,
+                    endsRepair,
+                    snapshots,
+                    entries.subList(run, entries.size()),
+                    messagesAfterSync,
+                    mustSync);
         }
 
         /** The part that was written. It has no number, because it is not reported yet. */

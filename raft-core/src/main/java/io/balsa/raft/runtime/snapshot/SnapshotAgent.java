@@ -230,7 +230,9 @@ public final class SnapshotAgent extends AbstractAgent {
     /** The previous snapshot is the only estimate of the next one's size. */
     @Override
     public long nextSnapshotBytes() {
-        return captures.isEmpty() ? 0 : publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L);
+        return captures.isEmpty()
+                ? 0
+                : publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L);
     }
 
     @Override

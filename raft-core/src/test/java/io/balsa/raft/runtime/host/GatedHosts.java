@@ -29,8 +29,8 @@ final class GatedHosts implements AutoCloseable {
     }
 
     RaftHost start(long id, IntFunction<GatedDatabase> factory) {
-        hosts.settings = settings.andThen(
-                builder -> builder.stateMachines(group -> databases.compute(group, (key, old) -> factory.apply(group))));
+        hosts.settings = settings.andThen(builder ->
+                builder.stateMachines(group -> databases.compute(group, (key, old) -> factory.apply(group))));
         return hosts.start(id);
     }
 

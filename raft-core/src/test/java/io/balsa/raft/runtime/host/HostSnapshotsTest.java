@@ -95,7 +95,8 @@ final class HostSnapshotsTest {
         cluster.store(LARGE, LARGE, 1);
         RaftHost host = cluster.start(1, group -> cluster.gated(group < 2 ? "restore" : ""));
         hosts.leader(2).propose(new byte[1]).join();
-        eventually(() -> assertThat(List.of(0, 1)).anyMatch(group -> cluster.calls(group).contains("restore")));
+        eventually(() ->
+                assertThat(List.of(0, 1)).anyMatch(group -> cluster.calls(group).contains("restore")));
         int waiting = cluster.calls(0).contains("restore") ? 1 : 0;
 
         RaftHealth health = hosts.leader(waiting).health();
@@ -122,7 +123,9 @@ final class HostSnapshotsTest {
         host.restart(1).join();
 
         eventually(() -> assertThat(hosts.leaderId(1) == 1
-                        || other.transferLeadership(1).handle((id, failure) -> failure == null).join())
+                        || other.transferLeadership(1)
+                                .handle((id, failure) -> failure == null)
+                                .join())
                 .isTrue());
 
         eventually(() -> assertThat(other.status().isLeader()).isTrue());

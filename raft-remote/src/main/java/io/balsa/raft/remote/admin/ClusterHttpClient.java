@@ -296,7 +296,8 @@ public final class ClusterHttpClient {
         request.method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
         try {
             HttpRequest built = request.build();
-            long deadlineNanos = System.nanoTime() + built.timeout().orElse(timeout).toNanos();
+            long deadlineNanos =
+                    System.nanoTime() + built.timeout().orElse(timeout).toNanos();
             return http.send(built, response -> new TimedBody(deadlineNanos));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -197,7 +197,8 @@ final class Delivery {
         operation.leader = leader.orElse(null);
         operation.wasRedirectedToSender = link.equals(operation.leader);
         leader.filter(other -> other.isDown).ifPresent(this::probe);
-        retryElsewhere(operation, leader.filter(other -> !other.equals(link)).map(other -> other.isDown ? link : other));
+        retryElsewhere(
+                operation, leader.filter(other -> !other.equals(link)).map(other -> other.isDown ? link : other));
     }
 
     private void onEnd(Link link, Link.Flight flight, Ending ending) {

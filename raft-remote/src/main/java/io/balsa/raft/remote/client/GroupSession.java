@@ -134,7 +134,7 @@ final class GroupSession {
      * then use different numbers and never get each other's results (ADR 81).
      */
     private Window windowOf(long id, long history) {
-        long firstSequence = 1 + (environment.nanoTime() * GOLDEN_RATIO >>> 2);
+        long firstSequence = 1 + ((environment.nanoTime() * GOLDEN_RATIO) >>> 2);
         RaftSession session =
                 RaftSession.resume(request -> send(request, history), id, firstSequence, SessionRetry.never());
         return new Window(session, history, new LinkedHashSet<>());

@@ -83,7 +83,9 @@ public final class BatchRoute {
         }
         String own = dispatcher.ownAddress().orElse("");
         return own.equals(redirects.get(0).text())
-                || !request.header("Host").orElse("").equalsIgnoreCase(URI.create(own).getAuthority());
+                || !request.header("Host")
+                        .orElse("")
+                        .equalsIgnoreCase(URI.create(own).getAuthority());
     }
 
     private static Batch decode(byte[] body) {

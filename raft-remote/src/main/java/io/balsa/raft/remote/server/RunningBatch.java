@@ -106,7 +106,8 @@ public final class RunningBatch implements AutoCloseable {
         BitSet running = new BitSet();
         for (Read read : reads) {
             if (read.isWaiting()) {
-                add(Reply.of(read.item, Reply.Status.UNAVAILABLE, "the query did not start within the attempt timeout"));
+                add(Reply.of(
+                        read.item, Reply.Status.UNAVAILABLE, "the query did not start within the attempt timeout"));
                 read.future.cancel(false);
             } else if (!isAnswered(read.item)) {
                 running.set(read.item);

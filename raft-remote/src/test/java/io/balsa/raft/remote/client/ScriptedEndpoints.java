@@ -129,7 +129,8 @@ final class ScriptedEndpoints implements Environment {
             case BUSY -> in(1, () -> exchange.end(Ending.Kind.BUSY));
             case SLOW -> in(SLOW_MILLIS, succeed);
             case SLOW_AND_OLD -> in(Math.min(SLOW_MILLIS, waitMillis), SLOW_MILLIS < waitMillis ? succeed : expire);
-            default -> in(1, () -> exchange.reply(Reply.Status.REDIRECT, address(0).toString()));
+            default ->
+                in(1, () -> exchange.reply(Reply.Status.REDIRECT, address(0).toString()));
         }
     }
 

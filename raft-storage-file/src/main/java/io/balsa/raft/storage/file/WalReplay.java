@@ -86,7 +86,8 @@ final class WalReplay {
 
     /** Whether the invalid record at the end is corrupt. An unreadable one may have been acknowledged, so it is never a torn write. */
     private boolean isCorrupt(Optional<WalScan.Found> found) throws IOException {
-        long length = WalHeader.BYTES + found.map(record -> record.header().length()).orElse(0);
+        long length = (long) WalHeader.BYTES
+                + found.map(record -> record.header().length()).orElse(0);
         boolean unreadable = scan.isUnreadable(end.offset(), length);
         if ((unreadable && found.isPresent()) || wasSynced()) {
             return true;

@@ -34,7 +34,8 @@ final class MembershipRules {
                     MembershipRows.Row before = view.log.memberships().asOf(index - 1);
                     MembershipRows.Row after = view.log.memberships().asOf(index);
                     // A joining node knows only its seeds.
-                    boolean knowsBefore = before.index() > 0 || before.membership().contains(view.id);
+                    boolean knowsBefore =
+                            before.index() > 0 || before.membership().contains(view.id);
                     if (knowsBefore && !view.isForced(index)) {
                         requireOverlap(view, before.membership(), after);
                     }

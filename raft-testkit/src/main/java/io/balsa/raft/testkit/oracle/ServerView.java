@@ -150,7 +150,12 @@ final class ServerView {
         if (ready.mustSync()) {
             requireRoom(ready.entries());
             writes.add(new Write(
-                    ready.number(), ready.hardState(), ready.endsRepair(), ready.snapshots().install(), ready.entries(), hashes));
+                    ready.number(),
+                    ready.hardState(),
+                    ready.endsRepair(),
+                    ready.snapshots().install(),
+                    ready.entries(),
+                    hashes));
         }
     }
 

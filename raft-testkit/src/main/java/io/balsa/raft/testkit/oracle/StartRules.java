@@ -137,7 +137,8 @@ final class StartRules {
 
     private void checkLog() {
         StoreView store = view.store();
-        if (view.writes.stream().anyMatch(ServerView.Write::endsRepair) && !promised.equals(store.promisedWith(found))) {
+        if (view.writes.stream().anyMatch(ServerView.Write::endsRepair)
+                && !promised.equals(store.promisedWith(found))) {
             store.finishRepair();
         }
         long synced = store.log.last();

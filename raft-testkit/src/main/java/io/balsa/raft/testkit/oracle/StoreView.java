@@ -129,7 +129,8 @@ final class StoreView {
         for (LogMirror before : lost) {
             if (!last.isAtLeastAsUpToDateAs(before.position())) {
                 throw new Violation(
-                        "D4", server + " ends its repair at " + last + ", but its log had reached " + before.position());
+                        "D4",
+                        server + " ends its repair at " + last + ", but its log had reached " + before.position());
             }
         }
         promised = LogPosition.ZERO;

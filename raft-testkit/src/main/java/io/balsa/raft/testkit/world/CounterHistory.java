@@ -64,7 +64,8 @@ final class CounterHistory {
                 : countByCommand.getOrDefault(command, -1L) == count;
         if (!isItsOwn) {
             throw new Violation(
-                    "R6", "command " + command + " is acknowledged with the result " + count + ", which is not its own");
+                    "R6",
+                    "command " + command + " is acknowledged with the result " + count + ", which is not its own");
         }
         observe("command " + command, count, surviving(start) + 1);
     }

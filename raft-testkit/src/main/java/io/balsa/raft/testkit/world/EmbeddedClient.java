@@ -94,10 +94,12 @@ final class EmbeddedClient implements HostClient {
         schedule(
                 Math.min(timeoutNanos, TIMEOUT),
                 () -> reply.completeExceptionally(new OutcomeUnknownException("the host did not reply")));
-        cluster.world.in(cluster.clientLinks.delayNanos(), () -> serve(cluster.hosts.get(target), group, request, reply));
+        cluster.world.in(
+                cluster.clientLinks.delayNanos(), () -> serve(cluster.hosts.get(target), group, request, reply));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         var unused = reply.whenComplete((answer, failure) -> {
-            if (failure instanceof NotLeaderException refusal && refusal.leader().isPresent()) {
+            if (failure instanceof NotLeaderException refusal
+                    && refusal.leader().isPresent()) {
                 targets.put(group, (int) refusal.leader().get().id().value() - 1);
             } else if (failure != null && targets.getOrDefault(group, 0) == target) {
                 targets.put(group, (target + 1) % cluster.hosts.size());

@@ -129,8 +129,14 @@ final class HostClients {
     /** A new client must be able to write to each of these groups, and then to read. */
     void requireService(String invariant, String situation, List<SimulatedGroup> groups) {
         CheckedClient client = connect(LONG_TIMEOUT);
-        insist(invariant, situation, groups.stream().map(group -> Demand.write(client, group)).toList());
-        insist(invariant, situation, groups.stream().map(group -> Demand.read(client, group)).toList());
+        insist(
+                invariant,
+                situation,
+                groups.stream().map(group -> Demand.write(client, group)).toList());
+        insist(
+                invariant,
+                situation,
+                groups.stream().map(group -> Demand.read(client, group)).toList());
         client.kill();
     }
 }

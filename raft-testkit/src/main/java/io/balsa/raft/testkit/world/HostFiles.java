@@ -25,7 +25,9 @@ final class HostFiles {
     }
 
     long logBytes() {
-        return segments().stream().mapToLong(name -> use(disk, name, DiskFile::size)).sum();
+        return segments().stream()
+                .mapToLong(name -> use(disk, name, DiskFile::size))
+                .sum();
     }
 
     /** Flips a bit of the log. Call it after a clean shutdown: otherwise a corrupt last batch looks like a torn one. */

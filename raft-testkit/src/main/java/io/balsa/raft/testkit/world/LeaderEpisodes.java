@@ -110,7 +110,8 @@ final class LeaderEpisodes {
     }
 
     private Levels activeLevels(SimulatedReplica replica) {
-        return cluster.finish("the levels of " + replica, replica.node.features().status())
+        return cluster.finish(
+                        "the levels of " + replica, replica.node.features().status())
                 .active();
     }
 }

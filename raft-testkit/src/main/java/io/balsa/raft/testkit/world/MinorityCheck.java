@@ -67,7 +67,8 @@ final class MinorityCheck {
             for (List<SimulatedHost> minority : largestMinorities(group)) {
                 if (!canElectWithout(minority, group)) {
                     fatal.add(minority);
-                } else if (group.leaderOn(minority).isPresent() || group.leaderOn(group.hosts).isEmpty()) {
+                } else if (group.leaderOn(minority).isPresent()
+                        || group.leaderOn(group.hosts).isEmpty()) {
                     withLeader.add(minority);
                 }
             }

@@ -126,7 +126,8 @@ final class MinorityRules {
     }
 
     private boolean servesNewWrite(List<SimulatedServer> running) {
-        if (!run.passUntil(() -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
+        if (!run.passUntil(
+                () -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
             return false;
         }
         Answers answers = run.workload().ledger().answers();

@@ -50,7 +50,8 @@ final class ReplicaEpisodes {
             host.start();
         }
         if (removed) {
-            group.change(members -> members.contains(host.member.id()),
+            group.change(
+                    members -> members.contains(host.member.id()),
                     admin -> admin.addLearner(host.number, host.member.address()));
             promote(group, host);
         }
@@ -86,7 +87,8 @@ final class ReplicaEpisodes {
         }
         SimulatedHost host = cluster.pick(outside);
         cluster.hosts.forEach(peer -> cluster.links.cut(peer, host));
-        group.change(members -> members.contains(host.member.id()),
+        group.change(
+                members -> members.contains(host.member.id()),
                 admin -> admin.addLearner(host.number, host.member.address()));
         cluster.pass(2 * TIMEOUT);
         if (draws.nextBoolean()) {

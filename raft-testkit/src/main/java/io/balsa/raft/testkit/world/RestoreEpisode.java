@@ -50,9 +50,8 @@ final class RestoreEpisode {
     void run() {
         List<CheckedClient> old = new ArrayList<>(connectAndWrite(1));
         clients.request(busy);
-        List<Backup> backups = draws.chance(0.75)
-                ? cluster.groups.stream().map(this::backUp).toList()
-                : List.of();
+        List<Backup> backups =
+                draws.chance(0.75) ? cluster.groups.stream().map(this::backUp).toList() : List.of();
         old.addAll(connectAndWrite(CLIENTS));
         cluster.clientLinks.degrade(0.2);
         cluster.groups.forEach(clients::request);
@@ -75,8 +74,9 @@ final class RestoreEpisode {
     }
 
     private List<CheckedClient> connectAndWrite(int count) {
-        List<CheckedClient> connected =
-                Stream.generate(() -> clients.connect(LONG_TIMEOUT)).limit(count).toList();
+        List<CheckedClient> connected = Stream.generate(() -> clients.connect(LONG_TIMEOUT))
+                .limit(count)
+                .toList();
         write(connected);
         return connected;
     }
@@ -133,7 +133,8 @@ final class RestoreEpisode {
         cluster.hosts.forEach(SimulatedHost::start);
         for (Backup backup : backups) {
             SimulatedReplica replica = backup.group.awaitLeader(List.of(backup.host));
-            long count = cluster.finish("a read of the backup", replica.node.read(ReadPolicy.LINEARIZABLE, replica::count));
+            long count =
+                    cluster.finish("a read of the backup", replica.node.read(ReadPolicy.LINEARIZABLE, replica::count));
             if (count < backup.leastCount) {
                 throw new Violation("R6", "the backup of " + backup.group + " lacks an acknowledged command");
             }

@@ -158,8 +158,8 @@ final class SimulatedGroup {
 
     CompletableFuture<?> write(SimulatedReplica replica, int bytes) {
         long command = history.newCommand();
-        CompletableFuture<Applied> result = replica.node.propose(
-                ByteBuffer.allocate(bytes).putLong(command).array());
+        CompletableFuture<Applied> result =
+                replica.node.propose(ByteBuffer.allocate(bytes).putLong(command).array());
         checkWrite(command, result);
         cluster.clients.onTraffic(this);
         return result;

@@ -30,9 +30,8 @@ final class MutantBuild {
         project = new Sources(root);
         this.target = target;
         // This module cannot depend on raft-remote, so a mutant of that needs it built beforehand.
-        classPath = System.getProperty("java.class.path")
-                + File.pathSeparator
-                + root.resolve("raft-remote/target/classes");
+        classPath =
+                System.getProperty("java.class.path") + File.pathSeparator + root.resolve("raft-remote/target/classes");
     }
 
     /**

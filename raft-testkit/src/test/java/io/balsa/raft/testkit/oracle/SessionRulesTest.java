@@ -69,7 +69,8 @@ class SessionRulesTest {
     }
 
     private void activateLevelThree(long index) {
-        byte[] state = ByteBuffer.allocate(6).put((byte) 2).put((byte) 1).putInt(3).array();
+        byte[] state =
+                ByteBuffer.allocate(6).put((byte) 2).put((byte) 1).putInt(3).array();
         rules.onApplied(EntryRun.of(index, TERM, EntryKind.SESSION, List.of(state)), index, new byte[0]);
     }
 

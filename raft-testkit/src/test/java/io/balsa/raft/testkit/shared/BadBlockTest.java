@@ -226,7 +226,10 @@ class BadBlockTest {
     }
 
     private String first(String ending) throws IOException {
-        return files().stream().filter(name -> name.endsWith(ending)).findFirst().orElseThrow();
+        return files().stream()
+                .filter(name -> name.endsWith(ending))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** All blocks but those of the identity, which has no second copy. */
