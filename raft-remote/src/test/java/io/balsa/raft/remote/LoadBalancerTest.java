@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +40,7 @@ class LoadBalancerTest {
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Integer> ports = new ArrayList<>();
+    private final List<RaftNode> nodes = new ArrayList<>();
     private ServerSocket balancer;
     private String address;
 
@@ -91,6 +93,23 @@ class LoadBalancerTest {
         assertThat(account.read(ReadPolicy.LEASE, "total").get()).isEqualTo(5);
     }
 
+    @Test
+    void aNodeWithoutALeaderGivesUpItsConnections() {
+        startCluster(RaftConfig.builder().forwardProposals(true), node -> address);
+        AtomicInteger connections = new AtomicInteger();
+        balance(connection -> {
+            connections.incrementAndGet();
+            return FOLLOWER;
+        });
+        nodes.get(LEADER).close();
+        await().until(() -> nodes.get(FOLLOWER).status().leader().isEmpty());
+
+        var read = client(20).typed(Account.PROTOCOL).read(ReadPolicy.LINEARIZABLE, "total");
+
+        await().until(() -> connections.get() > 5);
+        assertThat(read).isNotDone();
+    }
+
     /** A port that is bound but refuses connections. */
     private String unreachable(int node) {
         try {
@@ -104,7 +123,6 @@ class LoadBalancerTest {
 
     private void startCluster(RaftConfig.Builder config, IntFunction<String> advertised) {
         LocalNetwork network = own(new LocalNetwork(1));
-        List<RaftNode> nodes = new ArrayList<>();
         for (int id = 1; id <= 2; id++) {
             RaftNode node = own(RaftNode.builder()
                     .cluster(Account.CLUSTER)

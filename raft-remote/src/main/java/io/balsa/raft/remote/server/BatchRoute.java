@@ -71,18 +71,18 @@ public final class BatchRoute {
     }
 
     /**
-     * Whether a load balancer seems to have sent the whole batch to the wrong node. Its client may be unable to follow
-     * the redirects, and only a new connection gets it another node.
+     * Whether a load balancer seems to have sent the whole batch to the wrong node. The node redirects it or
+     * cannot serve it, and only a new connection gets the client another node.
      */
     private static boolean isMisrouted(Dispatcher dispatcher, Request request, Batch batch, List<Reply> replies) {
-        List<Reply> redirects = replies.stream()
-                .filter(reply -> reply.status() == Reply.Status.REDIRECT)
+        List<Reply> unserved = replies.stream()
+                .filter(reply -> reply.status() == Reply.Status.REDIRECT || reply.status() == Reply.Status.UNAVAILABLE)
                 .toList();
-        if (redirects.isEmpty() || redirects.size() < batch.items().size()) {
+        if (unserved.isEmpty() || unserved.size() < batch.items().size()) {
             return false;
         }
         String own = dispatcher.ownAddress().orElse("");
-        return own.equals(redirects.get(0).text())
+        return dispatcher.isShared(own)
                 || !request.header("Host")
                         .orElse("")
                         .equalsIgnoreCase(URI.create(own).getAuthority());

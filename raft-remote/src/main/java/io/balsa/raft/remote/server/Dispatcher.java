@@ -17,6 +17,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -65,6 +66,11 @@ public final class Dispatcher {
     /** The URL that this endpoint announces. */
     Optional<String> ownAddress() {
         return Optional.ofNullable(groups.clientAddresses().known().get(groups.self()));
+    }
+
+    /** Whether several nodes advertise this address, as they do behind a load balancer. */
+    boolean isShared(String address) {
+        return Collections.frequency(groups.clientAddresses().known().values(), address) > 1;
     }
 
     private void submit(RunningBatch running, int index, Item item, Caller caller) {
