@@ -50,6 +50,17 @@ final class GroupDirectories {
         }
     }
 
+    /** After a failure, checks whether the directory was deleted, so that the next snapshot creates it again. */
+    void recheck(int group, IOException failure) {
+        try {
+            if (!SharedNames.directories(disk.list()).contains(SharedNames.directory(group))) {
+                existing.remove(SharedNames.directory(group));
+            }
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
     SnapshotRecovery findSnapshots(CatalogEntry group, long resumeIndex) throws IOException {
         SnapshotRecovery snapshots =
                 new SnapshotRecovery(of(group.id()), group.owner().identity());

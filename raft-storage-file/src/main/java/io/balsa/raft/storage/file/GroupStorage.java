@@ -168,6 +168,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         try {
             return writableSnapshots().begin(unfinished);
         } catch (IOException e) {
+            store.directories.recheck(id, e);
             throw store.failure("create a snapshot of group " + id, e);
         }
     }
@@ -178,6 +179,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         try {
             return writableSnapshots().receive(announced);
         } catch (IOException e) {
+            store.directories.recheck(id, e);
             throw store.failure("receive a snapshot of group " + id, e);
         }
     }
