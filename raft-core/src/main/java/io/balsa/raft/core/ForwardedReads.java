@@ -43,9 +43,15 @@ final class ForwardedReads {
 
     void onReply(ReadReply reply) {
         Waiting answered = waiting.remove(reply.id());
-        if (answered != null) {
-            core.tell(new Notice.ReadReady(answered.read, reply.index()));
+        if (answered == null) {
+            return;
         }
+        // A full disk accepts no commands, so the read would wait until there is space. The leader can serve it now.
+        boolean unreachable = core.disk().isFull() && reply.index() > core.lastIndex();
+        core.tell(
+                unreachable
+                        ? new Notice.ReadFailed(answered.read, Notice.Refusal.NOT_LEADER)
+                        : new Notice.ReadReady(answered.read, reply.index()));
     }
 
     void onTimePassed(@Nullable NodeId leader) {

@@ -18,7 +18,10 @@ import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
 import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.message.ReadRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
@@ -88,6 +91,23 @@ class FullDiskTest {
 
         assertThat(leader.takeSent(TimeoutNow.class)).extracting(TimeoutNow::to).containsExactly(TWO, THREE, TWO);
         assertThat(leader.core().role()).as("until somebody does").isEqualTo(RaftRole.LEADER);
+    }
+
+    @Test
+    @DisplayName("sends a read to the leader if it cannot store the entries that the read needs")
+    void refusesAReadThatItCannotServe() {
+        TestServer follower = Setup.cluster(3).log(1, 1).currentTerm(1).server(2);
+        follower.receives(new Heartbeat(1, ONE, TWO, 2, 1));
+        fills(follower);
+
+        for (long readIndex = 2; readIndex <= 3; readIndex++) {
+            follower.happens(new Input.ReadRequested(readIndex, false));
+            long id = follower.takeSent(ReadRequest.class).get(0).id();
+            follower.receives(new ReadReply(1, ONE, TWO, id, readIndex));
+        }
+
+        assertThat(follower.takeNotices())
+                .contains(new Notice.ReadReady(2, 2), new Notice.ReadFailed(3, Notice.Refusal.NOT_LEADER));
     }
 
     @Test
