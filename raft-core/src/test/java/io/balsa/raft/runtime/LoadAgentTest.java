@@ -9,6 +9,7 @@ import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -112,6 +113,7 @@ class LoadAgentTest {
         }
 
         assertThat(leader.node.terminated()).isNotDone();
+        assertThat(leader.node.health().has(RaftHealth.Kind.STORE_CORRUPT)).isFalse();
         assertThat(leader.transport.takeSent())
                 .anyMatch(message ->
                         message instanceof InstallSnapshot chunk && chunk.to().equals(lagging));

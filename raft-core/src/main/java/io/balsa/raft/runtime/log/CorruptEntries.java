@@ -30,8 +30,9 @@ public final class CorruptEntries {
         }
         if (index != reportedIndex && compaction.isDone()) {
             reportedIndex = index;
-            publisher.onCorruption("entry " + index + " cannot be read (" + failure.getMessage() + ")", index);
-            compaction = compact.get();
+            String finding = "entry " + index + " cannot be read (" + failure.getMessage() + ")";
+            publisher.onCorruption(finding, index);
+            compaction = compact.get().thenRun(() -> publisher.onRepaired(finding));
         }
         return true;
     }

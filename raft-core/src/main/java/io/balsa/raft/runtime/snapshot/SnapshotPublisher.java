@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +17,7 @@ public final class SnapshotPublisher {
     private volatile Optional<SnapshotInfo> newest;
     private volatile boolean publishing;
     private volatile long corruptIndex; // written by the load agent only
-    private volatile Optional<String> scrubFinding = Optional.empty();
+    private final AtomicReference<Optional<String>> latestFinding = new AtomicReference<>(Optional.empty());
     private volatile Optional<String> readFailure = Optional.empty(); // of the newest snapshot
     private volatile Optional<ReceiveFailure> receiveFailure = Optional.empty();
     private volatile boolean replacementWanted;
@@ -92,7 +93,7 @@ public final class SnapshotPublisher {
     /** Records corruption that a snapshot up to this index would replace. */
     public void onCorruption(String finding, long lastIndex) {
         corruptIndex = Math.max(corruptIndex, lastIndex);
-        scrubFinding = Optional.of(finding);
+        latestFinding.set(Optional.of(finding));
         replacementWanted = true;
         LOG.error(
                 "node={} cluster={} the store is corrupt: {}; taking a snapshot to replace the corrupt data",
@@ -102,7 +103,7 @@ public final class SnapshotPublisher {
     }
 
     public void onRepaired(String finding) {
-        scrubFinding = Optional.empty();
+        latestFinding.updateAndGet(latest -> latest.filter(other -> !other.equals(finding)));
         LOG.info("node={} cluster={} the store is repaired: {}", identity.node().value(), identity.cluster(), finding);
     }
 
@@ -127,7 +128,7 @@ public final class SnapshotPublisher {
 
     /** The corruption that no snapshot has replaced yet. */
     public Optional<String> corruption() {
-        return scrubFinding.or(() -> readFailure);
+        return latestFinding.get().or(() -> readFailure);
     }
 
     /** Logs the first failure to store each snapshot. */
