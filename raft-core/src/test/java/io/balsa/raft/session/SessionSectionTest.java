@@ -9,6 +9,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -77,6 +78,26 @@ class SessionSectionTest {
         driver.close(2);
 
         assertThat(hexOf(captured)).isEqualTo(String.join("", GOLDEN));
+    }
+
+    @Test
+    @DisplayName("has version 2 when an id is bound to a history, and these bytes")
+    void pinsVersion2() throws IOException {
+        String golden = "02" // format
+                + "00000001" // sessions
+                + "678dde6e5fd29f06" // the id of a session opened at index 1 of history 1
+                + "0000000000000064" // expires after 100 entries
+                + "0000000000000001" // last used
+                + "0000000000000000" // acknowledged up to
+                + "00000000"; // results
+        SessionTable table = new SessionTable(LIMITS);
+
+        table.apply(new SessionScope(3, 1), 1, 7, ByteBuffer.wrap(new SessionRequest.Open(100).encode()), command -> {
+            throw new AssertionError("no command was sent");
+        });
+
+        assertThat(hexOf(table)).isEqualTo(golden);
+        assertThat(hexOf(read(golden))).isEqualTo(golden);
     }
 
     @Test
