@@ -10,6 +10,7 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
 import java.nio.ByteBuffer;
 
 /** A storage that tells what it found when it was opened, and what it has taken since. */
@@ -57,6 +58,9 @@ final class WatchedStorage extends ForwardingStorage {
 
     @Override
     public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+        if (server.troubles().hasFailedReception()) {
+            throw new Violation("L3", server + " receives a snapshot again after a failed sync, which cannot succeed");
+        }
         return new Receiving(storage.receiveSnapshot(announced), coverage);
     }
 
