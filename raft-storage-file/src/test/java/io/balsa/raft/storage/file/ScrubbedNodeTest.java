@@ -152,6 +152,7 @@ class ScrubbedNodeTest {
                 RaftNode node = node(network, counter, false)) {
             node.start();
             node.awaitLeader().join();
+            await().atMost(PATIENCE).until(() -> node.status().membershipIndex() > 0); // the node's last own entry
             node.propose(new byte[10]).join();
             node.snapshots().trigger().join();
             Path damaged = files(FileNames::isSnapshot).get(0);
