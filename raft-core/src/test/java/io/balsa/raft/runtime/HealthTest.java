@@ -67,6 +67,21 @@ class HealthTest {
         stepped.acknowledge();
     }
 
+    @Test
+    @DisplayName("shows at once on the leader that a voter has lost its disk")
+    void wipedVoter() {
+        long term = stepped.status().term();
+        for (NodeId peer : List.of(TWO, THREE)) {
+            stepped.receive(new HeartbeatReply(term, peer, ONE, 1, peer.value(), 0));
+        }
+        stepped.advance(Duration.ofMillis(100));
+        assertThat(node.health().problems()).isEmpty();
+
+        stepped.receive(new HeartbeatReply(term, THREE, ONE, 2, 99, 0));
+
+        assertThat(node.health().has(RaftHealth.Kind.CANNOT_VOTE)).isTrue();
+    }
+
     private List<NodeId> transferTargets() {
         return stepped.transport.takeSent().stream()
                 .filter(TimeoutNow.class::isInstance)

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.core.Input;
+import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.health.Watchdog;
@@ -56,7 +57,11 @@ public final class ConsensusMonitor {
         peers.learn(core);
         status.publish(core);
         for (int i = 0; i < ready.notices().size(); i++) {
-            ready.notices().get(i).dispatch(roleLog);
+            Notice notice = ready.notices().get(i);
+            notice.dispatch(roleLog);
+            if (notice instanceof Notice.StoreLost) {
+                members.refresh(core); // health must not stay clean until the next heartbeat
+            }
         }
     }
 

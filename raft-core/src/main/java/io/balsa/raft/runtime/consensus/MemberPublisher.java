@@ -70,20 +70,38 @@ public final class MemberPublisher {
         return true;
     }
 
+    /** Publishes the followers' progress now. Other changes are left to {@link #publish}. */
+    void refresh(RaftCore core) {
+        View last = view;
+        view = new View(
+                last.membership,
+                last.ownRole,
+                last.leader,
+                last.committed,
+                core.lastIndex(),
+                followersOf(core),
+                last.former,
+                clock.nanoTime());
+    }
+
+    private static SortedMap<NodeId, PeerProgress> followersOf(RaftCore core) {
+        SortedMap<NodeId, PeerProgress> followers = new TreeMap<>();
+        core.followers().forEach(follower -> followers.put(follower.id(), follower));
+        return followers;
+    }
+
     private static boolean isCommitted(RaftCore core) {
         return core.membershipIndex() <= core.commitIndex();
     }
 
     private View capture(RaftCore core) {
-        SortedMap<NodeId, PeerProgress> followers = new TreeMap<>();
-        core.followers().forEach(follower -> followers.put(follower.id(), follower));
         return new View(
                 core.membership(),
                 core.role(),
                 core.leader(),
                 isCommitted(core),
                 core.lastIndex(),
-                followers,
+                followersOf(core),
                 List.copyOf(former.values()),
                 clock.nanoTime());
     }
