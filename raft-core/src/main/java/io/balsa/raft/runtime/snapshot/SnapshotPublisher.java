@@ -4,7 +4,6 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +16,7 @@ public final class SnapshotPublisher {
     private volatile Optional<SnapshotInfo> newest;
     private volatile boolean publishing;
     private volatile long corruptIndex; // written by the load agent only
-    private final AtomicReference<Optional<String>> latestFinding = new AtomicReference<>(Optional.empty());
+    private volatile Optional<String> latestFinding = Optional.empty();
     private volatile Optional<String> readFailure = Optional.empty(); // of the newest snapshot
     private volatile Optional<ReceiveFailure> receiveFailure = Optional.empty();
     private volatile boolean replacementWanted;
@@ -91,9 +90,9 @@ public final class SnapshotPublisher {
     }
 
     /** Records corruption that a snapshot up to this index would replace. */
-    public void onCorruption(String finding, long lastIndex) {
+    public synchronized void onCorruption(String finding, long lastIndex) {
         corruptIndex = Math.max(corruptIndex, lastIndex);
-        latestFinding.set(Optional.of(finding));
+        latestFinding = Optional.of(finding);
         replacementWanted = true;
         LOG.error(
                 "node={} cluster={} the store is corrupt: {}; taking a snapshot to replace the corrupt data",
@@ -102,8 +101,8 @@ public final class SnapshotPublisher {
                 finding);
     }
 
-    public void onRepaired(String finding) {
-        latestFinding.updateAndGet(latest -> latest.filter(other -> !other.equals(finding)));
+    public synchronized void onRepaired(String finding) {
+        latestFinding = latestFinding.filter(latest -> !latest.equals(finding));
         LOG.info("node={} cluster={} the store is repaired: {}", identity.node().value(), identity.cluster(), finding);
     }
 
@@ -128,7 +127,7 @@ public final class SnapshotPublisher {
 
     /** The corruption that no snapshot has replaced yet. */
     public Optional<String> corruption() {
-        return latestFinding.get().or(() -> readFailure);
+        return latestFinding.or(() -> readFailure);
     }
 
     /** Logs the first failure to store each snapshot. */
