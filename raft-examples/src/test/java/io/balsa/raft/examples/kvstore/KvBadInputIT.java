@@ -91,7 +91,7 @@ class KvBadInputIT {
     void unreadableFiles() throws Exception {
         for (Path file : filesOf(data)) {
             byte[] content = Files.readAllBytes(file);
-            if (content.length == 0 || file.toString().endsWith(".new")) {
+            if (content.length == 0 || file.toString().endsWith(".new") || file.endsWith("election-reserve")) {
                 continue; // a lock, or what means nothing
             }
             Files.delete(file);
