@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -105,10 +107,15 @@ class RollingUpgradeIT {
                         .isGreaterThanOrEqualTo(index)));
     }
 
+    /** Asks the new leader itself, because a released follower rejects a level that it does not know as a bad request. */
     private void assertNewLevelRefused() {
         if (cluster.libraryLevel(0) < Levels.LATEST_LIBRARY) {
+            AdminClient leader = AdminClient.builder()
+                    .servers(List.of(cluster.endpoint(1)))
+                    .build()
+                    .group(0);
             assertThatExceptionOfType(HttpCallException.class)
-                    .isThrownBy(() -> cluster.activate(0, Levels.LATEST_LIBRARY))
+                    .isThrownBy(() -> leader.activate(OptionalInt.of(Levels.LATEST_LIBRARY), OptionalInt.empty()))
                     .satisfies(refused -> assertThat(refused.status()).isEqualTo(409));
         }
     }
