@@ -1,5 +1,6 @@
 package io.balsa.raft.compatibility;
 
+import static io.balsa.raft.compatibility.names.NameCollector.RECORDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.compatibility.names.NameCollector;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("compatibility")
 @DisplayName("This build keeps the released names")
 class ReleasedNamesIT {
-
-    private static final Path RECORDED = Path.of("released");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;

@@ -8,6 +8,9 @@ import org.slf4j.LoggerFactory;
 /** Writes the {@link NameList}s of the build on its class path. */
 public final class NameCollector {
 
+    /** The directory of the released lists. */
+    public static final Path RECORDED = Path.of("released");
+
     /** The files that it writes. */
     public static final List<String> LISTS =
             List.of("flags.txt", "routes.txt", "output.txt", "events.txt", "metrics.txt", "spring.txt");
@@ -32,7 +35,9 @@ public final class NameCollector {
         Events.collect(data.resolve("events.log")).write(directory.resolve("events.txt"));
         SpringNames.collect(data).write(directory.resolve("spring.txt"));
 
-        Requests requests = new Requests(deployment);
+        NameList released = NameList.read(RECORDED.resolve("routes.txt"));
+        released.addAll(NameList.read(RECORDED.resolve("output.txt")));
+        Requests requests = new Requests(deployment, released);
         requests.run("running.txt");
         Metrics.collect(deployment).write(directory.resolve("metrics.txt"));
         deployment.stopAndCorrupt();

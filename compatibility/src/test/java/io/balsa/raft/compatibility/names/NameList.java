@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,6 +37,10 @@ public final class NameList {
     void add(String subject, Collection<String> more) {
         SortedSet<String> known = names.computeIfAbsent(subject, key -> new TreeSet<>());
         more.forEach(name -> known.add(name.replace(' ', '_')));
+    }
+
+    Set<String> of(String subject) {
+        return names.getOrDefault(subject, new TreeSet<>());
     }
 
     public void addAll(NameList other) {

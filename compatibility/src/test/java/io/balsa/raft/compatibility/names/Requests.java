@@ -17,18 +17,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.awaitility.core.ConditionTimeoutException;
 import picocli.CommandLine;
 
 /**
  * Runs a script against a {@link Deployment}. Each line is an HTTP request or a command, and becomes the subject of its
  * status or exit code and its JSON fields. A line that ends in {@code => NAME...} is repeated until it yields those names.
+ * A report is also repeated while it lacks a released name, because some fields appear only once a server has something to say.
  */
 final class Requests {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final List<String> HEADERS = List.of("Location", "Allow", "Balsa-Cluster", "Balsa-Refused");
+    private static final Pattern REPORT = Pattern.compile("GET .*|balsa (status|members|doctor|group list) .*");
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -37,9 +41,12 @@ final class Requests {
     private final NameList routes = new NameList();
     private final NameList output = new NameList();
     private final Deployment deployment;
+    private final NameList released;
+    private boolean nameMissing;
 
-    Requests(Deployment deployment) {
+    Requests(Deployment deployment, NameList released) {
         this.deployment = deployment;
+        this.released = released;
     }
 
     NameList routes() {
@@ -60,7 +67,25 @@ final class Requests {
             if (!line.isBlank() && !line.startsWith("#")) {
                 String[] parts = line.split(" => ", 2);
                 Set<String> names = parts.length == 1 ? send(line) : repeat(parts[0], List.of(parts[1].split(" ", -1)));
+                if (REPORT.matcher(line).matches()) {
+                    awaitReleased(parts[0], names);
+                }
                 (isCommand(line) ? output : routes).add(parts[0], names);
+            }
+        }
+    }
+
+    /** Adds the names of later answers. After one timeout the comparison fails anyway, so nothing more is awaited. */
+    private void awaitReleased(String report, Set<String> names) {
+        Set<String> expected = released.of(report);
+        if (!nameMissing && !names.containsAll(expected)) {
+            try {
+                poll(() -> {
+                    names.addAll(send(report));
+                    return names.containsAll(expected);
+                });
+            } catch (ConditionTimeoutException e) {
+                nameMissing = true;
             }
         }
     }
@@ -68,19 +93,23 @@ final class Requests {
     private Set<String> repeat(String request, List<String> awaited) {
         AtomicReference<Set<String>> last = new AtomicReference<>(Set.of());
         try {
-            await().atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
-                    .pollInSameThread()
-                    .dontCatchUncaughtExceptions()
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> {
-                        last.set(send(request));
-                        return last.get().containsAll(awaited);
-                    });
+            poll(() -> {
+                last.set(send(request));
+                return last.get().containsAll(awaited);
+            });
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(request + " does not yield " + awaited + " but " + last, e);
         }
         return last.get();
+    }
+
+    private static void poll(Callable<Boolean> condition) {
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(condition);
     }
 
     private static boolean isCommand(String line) {
