@@ -2,10 +2,14 @@ package io.balsa.raft.storage.file;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The file that makes a directory a store: whose it is, and the membership that the cluster began with. Only its format
@@ -19,6 +23,18 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
 
     IdentityFile(NodeIdentity identity, Membership founding) {
         this(identity, founding, FileStamp.FORMAT);
+    }
+
+    /** Whether the latest membership among these entries, the snapshot and the initial one has no voter but the owner. */
+    boolean isSoleVoter(List<LogEntry> memberships, Optional<SnapshotInfo> snapshot) {
+        long covered = snapshot.map(SnapshotInfo::index).orElse(0L);
+        Membership latest = memberships.stream()
+                .filter(entry -> entry.index() > covered)
+                .reduce((earlier, later) -> later)
+                .map(entry -> Membership.decode(entry.data()))
+                .or(() -> snapshot.map(SnapshotInfo::membership))
+                .orElse(founding);
+        return latest.voters().stream().allMatch(identity.node()::equals);
     }
 
     IdentityFile withFileSets() {

@@ -1,8 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.IOException;
@@ -149,11 +147,7 @@ final class Mending {
         if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
             return false; // a log under repair had other voters, but may have lost the entry that names them
         }
-        List<LogEntry> logged = log.memberships();
-        Membership membership = logged.isEmpty()
-                ? newest.map(SnapshotInfo::membership).orElse(identity.founding())
-                : Membership.decode(logged.get(logged.size() - 1).data());
-        return membership.voters().stream().allMatch(owner().node()::equals);
+        return identity.isSoleVoter(log.memberships(), newest);
     }
 
     private void cut(LogRemains remains) throws IOException {

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage.file;
 
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -81,10 +80,6 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
 
     /** Whether the latest readable membership has no other voter, who could send lost entries again. */
     boolean isAlone(WalSegments segments, IdentityFile owner, Optional<SnapshotInfo> snapshot) throws IOException {
-        List<LogEntry> logged = memberships(segments, corrupt -> {});
-        Membership latest = logged.isEmpty()
-                ? snapshot.map(SnapshotInfo::membership).orElse(owner.founding())
-                : Membership.decode(logged.get(logged.size() - 1).data());
-        return latest.voters().stream().allMatch(owner.identity().node()::equals);
+        return owner.isSoleVoter(memberships(segments, corrupt -> {}), snapshot);
     }
 }

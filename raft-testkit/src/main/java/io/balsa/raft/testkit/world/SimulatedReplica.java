@@ -63,6 +63,7 @@ final class SimulatedReplica implements Probe {
     private @Nullable Runnable onActivation;
     private long publishedSnapshots;
     private long sent;
+    private boolean peersOnlyInLog;
 
     SimulatedReplica(
             SimulatedHost host,
@@ -192,6 +193,11 @@ final class SimulatedReplica implements Probe {
     }
 
     /** How many snapshots it has taken or received. */
+    /** Whether it has been the sole voter since its last snapshot, so that lost entries can make it take itself for one. */
+    boolean hasPeersOnlyInLog() {
+        return peersOnlyInLog;
+    }
+
     long publishedSnapshots() {
         return publishedSnapshots;
     }
@@ -293,7 +299,7 @@ final class SimulatedReplica implements Probe {
     public void onSnapshotTaken(SnapshotInfo snapshot) {
         cluster.world.tell(this, () -> "has taken a " + snapshot);
         cluster.coverage.count(Counter.SNAPSHOTS_TAKEN);
-        publishedSnapshots++;
+        onPublished(snapshot);
         oracle.onSnapshotTaken(id, snapshot);
     }
 
@@ -302,8 +308,17 @@ final class SimulatedReplica implements Probe {
         if (snapshot.sizeBytes() > GroupApplication.SMALL_SNAPSHOT_BYTES) {
             cluster.coverage.count(HostCounter.LARGE_SNAPSHOTS);
         }
-        publishedSnapshots++;
+        onPublished(snapshot);
         oracle.onSnapshotReceived(id, snapshot);
+    }
+
+    private void onPublished(SnapshotInfo snapshot) {
+        publishedSnapshots++;
+        peersOnlyInLog = isAloneIn(snapshot.membership());
+    }
+
+    private boolean isAloneIn(Membership membership) {
+        return membership.voters().stream().allMatch(id::equals);
     }
 
     @Override
@@ -343,6 +358,9 @@ final class SimulatedReplica implements Probe {
                 oracle.onStart(id, found, entriesOf(found));
                 host.onOpened(group, found.identity().storeId());
                 running = true;
+                peersOnlyInLog = isAloneIn(
+                                found.snapshot().map(SnapshotInfo::membership).orElse(found.founding()))
+                        || found.memberships().stream().anyMatch(entry -> isAloneIn(Membership.decode(entry.data())));
                 if (oracle.isMending(id)) {
                     cluster.coverage.count(HostCounter.REPAIRS);
                 }

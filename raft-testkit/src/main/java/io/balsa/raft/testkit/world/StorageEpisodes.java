@@ -22,7 +22,8 @@ final class StorageEpisodes {
 
     /**
      * A stopped host loses a sector, so its replicas no longer know where their logs ended. They must vote again (G6), although the
-     * leaders stay and may have nothing to write. A group without peers would keep the store from opening.
+     * leaders stay and may have nothing to write. A group without peers would keep the store from opening, and so
+     * would one whose peers are named only in the lost entries.
      */
     void loseSector() {
         cluster.groups.forEach(group -> group.insist(group.hosts, group::write));
@@ -30,6 +31,11 @@ final class StorageEpisodes {
         SimulatedHost host = cluster.pick(cluster.hosts);
         if (!cluster.groups.stream().allMatch(group -> group.survives(host))) {
             return;
+        }
+        for (SimulatedGroup group : cluster.groups) {
+            host.replica(group)
+                    .filter(SimulatedReplica::hasPeersOnlyInLog)
+                    .ifPresent(replica -> compact(group, replica));
         }
         host.close();
         host.files().loseLogSector();

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.shared;
 
 import static io.balsa.raft.testkit.shared.TestHost.run;
 import static io.balsa.raft.testkit.shared.TestHost.vote;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,19 +12,26 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Scrub;
+import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Corruption of a shared store costs no vote, is never silent, and affects as few groups as possible. */
 class SharedCorruptionTest {
@@ -169,6 +177,60 @@ class SharedCorruptionTest {
         assertThatThrownBy(() -> new TestHost(disk)).isInstanceOf(CorruptionException.class);
         flip(FIRST, 200);
         assertThat(new TestHost(disk).open(0).last().index()).isEqualTo(7);
+    }
+
+    @Test
+    void aFormerSoleVoterIsRepairedIfALaterSnapshotNamesItsPeers() throws IOException {
+        try (TestHost host = fill()) {
+            byte[] alone = Membership.ofVoters(List.of(Member.of(1, "a"))).encode();
+            host.group(0).append(EntryRun.of(7, 2, EntryKind.MEMBERSHIP, List.of(alone)));
+            host.group(0).append(EntryRun.of(8, 2, EntryKind.MEMBERSHIP, List.of(TestHost.MEMBERS.encode())));
+            host.group(0).sync();
+            host.snapshot(0, new LogPosition(8, 2), 10);
+            for (int index = 7; index < 30; index++) {
+                host.group(1).append(run(index, 2, 1));
+            }
+            host.group(1).sync();
+        }
+        zeroFrom("wal-00000001.seg", TestHost.MEMBERS.encode());
+
+        try (TestHost host = new TestHost(disk)) {
+            assertThat(host.open(0).snapshot().orElseThrow().membership()).isEqualTo(TestHost.MEMBERS);
+        }
+    }
+
+    /** Overwrites the rest of a segment, beginning with these bytes. */
+    private void zeroFrom(String name, byte[] first) throws IOException {
+        try (DiskFile file = disk.open(name)) {
+            byte[] content =
+                    file.readAll(ByteBuffer.allocate((int) file.size()), 0).array();
+            int position = new String(content, ISO_8859_1).indexOf(new String(first, ISO_8859_1));
+            assertThat(position).isPositive();
+            file.writeAll(ByteBuffer.allocate(content.length - position), position);
+            file.force();
+        }
+    }
+
+    @Test
+    void aDeletedSnapshotDirectoryCostsOneSnapshot(@TempDir Path directory) throws IOException {
+        try (TestHost host = new TestHost(new NioDisk(directory))) {
+            host.group(0).writeHardState(vote(2));
+            host.group(0).append(run(1, 2, 3));
+            host.group(0).sync();
+            host.snapshot(0, new LogPosition(1, 2), 10);
+            try (Stream<Path> files = Files.walk(directory.resolve("group-0"))) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+
+            assertThatThrownBy(() -> host.snapshot(0, new LogPosition(2, 2), 10))
+                    .isInstanceOf(StorageException.class);
+            host.compact(0, 3, 2);
+        }
+        try (TestHost host = new TestHost(new NioDisk(directory))) {
+            assertThat(host.open(0).snapshot().orElseThrow().index()).isEqualTo(3);
+        }
     }
 
     @Test
