@@ -15,7 +15,6 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -33,9 +32,6 @@ import org.rocksdb.WriteOptions;
  */
 final class OpenDatabase implements AutoCloseable {
 
-    private static final int RETAINED_INFO_LOGS = 4;
-    private static final int MAX_INFO_LOG_BYTES = 16 << 20;
-    private static final int MAX_MANIFEST_BYTES = 4 << 20; // each checkpoint copies the manifest
     private static final int MAX_HELD_TRANSACTIONS = 32;
     private static final int MAX_HELD_BYTES = 8 << 10;
 
@@ -43,14 +39,10 @@ final class OpenDatabase implements AutoCloseable {
         RocksDB.loadLibrary();
     }
 
-    private final DBOptions options = new DBOptions()
-            .setKeepLogFileNum(RETAINED_INFO_LOGS)
-            .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
-            .setMaxManifestFileSize(MAX_MANIFEST_BYTES);
-    private final ColumnFamilyOptions dataOptions = new ColumnFamilyOptions();
+    private final Tuning tuning = new Tuning();
     private final ColumnFamilyOptions recordOptions = new ColumnFamilyOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    private final ReadOptions readOptions = new ReadOptions();
+    private final ReadOptions readOptions = tuning.reads();
     private final WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
     private final List<ColumnFamilyHandle> families = new ArrayList<>();
     private final Map<Long, byte[]> heldRecords = new TreeMap<>();
@@ -62,15 +54,11 @@ final class OpenDatabase implements AutoCloseable {
 
     OpenDatabase(Path directory, RocksCommands commands) throws RocksDBException {
         List<ColumnFamilyDescriptor> descriptors = List.of(
-                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, dataOptions),
+                new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tuning.data()),
                 new ColumnFamilyDescriptor("balsa_records".getBytes(UTF_8), recordOptions));
         try {
-            commands.configure(options, dataOptions);
-            options.setCreateIfMissing(true)
-                    .setCreateMissingColumnFamilies(true)
-                    .setAtomicFlush(true)
-                    .setParanoidChecks(true);
-            db = RocksDB.open(options, directory.toString(), descriptors, families);
+            tuning.configure(commands, directory);
+            db = RocksDB.open(tuning.database(), directory.toString(), descriptors, families);
         } catch (RocksDBException | RuntimeException e) {
             releaseHandles();
             throw e;
@@ -174,10 +162,8 @@ final class OpenDatabase implements AutoCloseable {
 
     private void releaseHandles() {
         batch.close();
-        readOptions.close();
         writeOptions.close();
         recordOptions.close();
-        dataOptions.close();
-        options.close();
+        tuning.close();
     }
 }

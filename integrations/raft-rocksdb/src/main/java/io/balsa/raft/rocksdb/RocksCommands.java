@@ -21,8 +21,11 @@ public interface RocksCommands {
 
     /**
      * Tunes caches, compression and the like each time the database opens, which a restore repeats. The adapter closes both
-     * options, but not objects set on them. Keep the default comparator and paths, and enable nothing that drops data, such as
-     * FIFO compaction or a compaction filter.
+     * options, but not objects set on them.
+     *
+     * <p>Tuning cannot change a result. The node refuses to start with a compaction filter, FIFO compaction, other data paths or
+     * an in-memory environment, and refuses to create a database with a comparator or plain tables. It resets a few more options
+     * with a warning; {@code docs/rocksdb-tuning.md} lists them.
      */
     default void configure(DBOptions database, ColumnFamilyOptions data) {}
 }
