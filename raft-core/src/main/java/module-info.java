@@ -27,6 +27,8 @@ module io.balsa.raft {
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.request to
             io.balsa.raft.remote;
+    exports io.balsa.raft.runtime.state to
+            io.balsa.raft.jackson;
     exports io.balsa.raft.session to
             io.balsa.raft.testkit;
     exports io.balsa.raft.divergence to

@@ -22,6 +22,14 @@ public interface Codec<T> {
     /** Decodes a value, or throws an unchecked exception if the bytes are invalid. Must not modify the array. */
     T decode(byte[] bytes);
 
+    /**
+     * Decodes a proposed command, before it is appended. It may refuse more than {@link #decode}, which must keep accepting
+     * whatever is already in a log. The default is {@code decode}.
+     */
+    default T validate(byte[] bytes) {
+        return decode(bytes);
+    }
+
     /** A codec made of two functions. */
     static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder) {
         Objects.requireNonNull(encoder, "encoder");

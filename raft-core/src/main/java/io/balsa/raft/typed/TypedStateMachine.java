@@ -77,7 +77,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
     public final void validate(ByteBuffer command) {
         byte[] bytes = new byte[command.remaining()];
         command.get(bytes);
-        check(Objects.requireNonNull(protocol.commands().decode(bytes), "the command is null"));
+        check(Objects.requireNonNull(protocol.commands().validate(bytes), "the command is null"));
     }
 
     /** Decodes and executes a command. Override it to see the command's index and term. */

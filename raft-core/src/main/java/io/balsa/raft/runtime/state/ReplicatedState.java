@@ -107,11 +107,14 @@ public final class ReplicatedState implements SnapshotContent.Library {
         group = next;
         checkSessions();
         if (next.levels().application() != from) {
+            ApplyScope.enter(next.levels().library());
             try {
                 stateMachine.levelChanged(from, next.levels().application());
             } catch (Throwable e) {
                 locate(e, index, index);
                 throw e;
+            } finally {
+                ApplyScope.leave();
             }
         }
     }
@@ -157,11 +160,14 @@ public final class ReplicatedState implements SnapshotContent.Library {
 
     private byte[] apply(Command command) {
         requireMinimumLevel();
+        ApplyScope.enter(group.levels().library());
         try {
             return requireResult(stateMachine.apply(command), command.index());
         } catch (Throwable e) {
             locate(e, command.index(), command.index());
             throw e;
+        } finally {
+            ApplyScope.leave();
         }
     }
 
@@ -175,6 +181,7 @@ public final class ReplicatedState implements SnapshotContent.Library {
         requireMinimumLevel();
         CommandBatch commands = new CommandBatch(run, first, last, afterEach);
         List<byte[]> results;
+        ApplyScope.enter(group.levels().library());
         try {
             List<byte[]> returned = ((BatchStateMachine) stateMachine).applyAll(commands);
             if (returned == null || returned.size() != commands.size()) {
@@ -189,6 +196,8 @@ public final class ReplicatedState implements SnapshotContent.Library {
                     commands.failedIndex().orElse(first),
                     commands.failedIndex().orElse(last));
             throw e;
+        } finally {
+            ApplyScope.leave();
         }
         lastTerm = run.term();
         for (long index = first; index <= last; index++) {

@@ -1,0 +1,30 @@
+package io.balsa.raft.runtime.state;
+
+/**
+ * Reports to the library's codecs whether the current thread is applying an entry, and at which library level. Applications
+ * call codecs from their own {@code apply}, so the level cannot be passed as an argument.
+ */
+public final class ApplyScope {
+
+    /** The level of a thread that is not applying an entry. */
+    public static final int OUTSIDE = 0;
+
+    // An array, so that a pool's thread keeps no class of this library loaded.
+    private static final ThreadLocal<int[]> LEVEL = ThreadLocal.withInitial(() -> new int[] {OUTSIDE});
+
+    private ApplyScope() {}
+
+    /** The library level at the entry that this thread is applying, or {@link #OUTSIDE}. */
+    public static int libraryLevel() {
+        return LEVEL.get()[0];
+    }
+
+    /** Called before the state machine is. Threads are shared between groups, so {@link #leave} must follow. */
+    public static void enter(int libraryLevel) {
+        LEVEL.get()[0] = libraryLevel;
+    }
+
+    public static void leave() {
+        enter(OUTSIDE);
+    }
+}
