@@ -144,6 +144,10 @@ final class Tuning implements AutoCloseable {
             reset.add("setRecycleLogFileNum");
             database.setRecycleLogFileNum(0);
         }
+        if (database.allowMmapWrites() && !database.allowFAllocate()) { // the first flush crashes the JVM
+            reset.add("setAllowMmapWrites");
+            database.setAllowMmapWrites(false);
+        }
         return reset;
     }
 
