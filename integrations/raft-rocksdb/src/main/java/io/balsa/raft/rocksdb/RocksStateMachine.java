@@ -26,7 +26,7 @@ import org.rocksdb.RocksDBException;
  *
  * <p>Methods throw {@link IllegalStateException} for a database error, unless they declare {@link IOException}.
  */
-public final class RocksStateMachine implements DurableStateMachine, FileSnapshots {
+public sealed class RocksStateMachine implements DurableStateMachine, FileSnapshots permits ServiceStateMachine {
 
     /** A read-only use of the database. */
     @FunctionalInterface
@@ -46,6 +46,7 @@ public final class RocksStateMachine implements DurableStateMachine, FileSnapsho
      * @param directory created if missing. One with files that this class did not create is refused
      */
     public RocksStateMachine(Path directory, RocksCommands commands) {
+        ServiceStateMachine.requireWired(getClass(), commands);
         this.directory = new RocksDirectory(directory.toAbsolutePath());
         this.commands = Objects.requireNonNull(commands, "commands");
     }

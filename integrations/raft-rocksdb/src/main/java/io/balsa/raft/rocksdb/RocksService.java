@@ -1,0 +1,79 @@
+package io.balsa.raft.rocksdb;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.typed.Protocol;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Typed commands and queries on RocksDB, under the rules of {@link RocksCommands}. Its {@link #stateMachine} refuses commands
+ * that do not decode, and serves the queries of every client of the protocol.
+ *
+ * <pre>{@code
+ * RocksService.of(PROTOCOL, Book::post, Book::balance).stateMachine(Path.of("book"))
+ * }</pre>
+ *
+ * <p>Extend it to override {@link #check} or a method of {@link RocksCommands}.
+ *
+ * @param <C> commands
+ * @param <R> results of commands
+ * @param <Q> queries
+ * @param <A> results of queries
+ */
+public abstract class RocksService<C, R, Q, A> implements RocksCommands {
+
+    /** Handles a decoded command, on a {@link RocksBatch}, or a decoded query, on a {@link RocksView}. */
+    @FunctionalInterface
+    public interface Handler<V extends RocksView, T, U> {
+
+        /** Computes a result that does not refer to the view. */
+        U handle(V view, T request) throws RocksDBException;
+    }
+
+    final Protocol<C, R, Q, A> protocol;
+
+    /** A service that uses these codecs. */
+    protected RocksService(Protocol<C, R, Q, A> protocol) {
+        this.protocol = Objects.requireNonNull(protocol, "protocol");
+    }
+
+    /** A service made of functions, which need not depend on this library. */
+    public static <C, R, Q, A> RocksService<C, R, Q, A> of(
+            Protocol<C, R, Q, A> protocol, Handler<RocksBatch, C, R> executor, Handler<RocksView, Q, A> reader) {
+        Objects.requireNonNull(executor, "executor");
+        Objects.requireNonNull(reader, "reader");
+        return new RocksService<>(protocol) {
+            @Override
+            protected R execute(RocksBatch batch, C command) throws RocksDBException {
+                return executor.handle(batch, command);
+            }
+
+            @Override
+            protected A read(RocksView view, Q query) throws RocksDBException {
+                return reader.handle(view, query);
+            }
+        };
+    }
+
+    /** A new state machine that runs this service in a directory; see {@link RocksStateMachine}. */
+    public final RocksStateMachine stateMachine(Path directory) {
+        return new ServiceStateMachine<>(directory, this);
+    }
+
+    /** Applies a committed command, deterministically. An exception stops the node: report a rejection through the result. */
+    protected abstract R execute(RocksBatch batch, C command) throws RocksDBException;
+
+    /** Evaluates a query. An exception fails only this query. */
+    protected abstract A read(RocksView view, Q query) throws RocksDBException;
+
+    /** Throws to refuse a command before it is appended. It runs on any thread, like a {@link CommandValidator}. */
+    protected void check(C command) {}
+
+    /** Decodes and executes a command. Override it to see the command's index and term. */
+    @Override
+    public byte[] apply(RocksBatch batch, Command command) throws RocksDBException {
+        return protocol.results().encode(execute(batch, protocol.commands().decode(command.data())));
+    }
+}
