@@ -49,6 +49,18 @@ public interface DurableStateMachine extends StateMachine, AutoCloseable {
     void clear();
 
     /**
+     * Reports that the cluster is new: it reached library level 3 under its first leader, so no earlier release can apply what
+     * follows. An adapter may switch here to rules that earlier releases lack. It must store that choice with its data, because a
+     * resume or a restore does not repeat the call. The default does nothing; a wrapper must forward the call.
+     *
+     * <p>Every node calls it at the same position in the log, at most once, and under the rules of {@link #levelChanged}. Commands
+     * precede it if they are proposed before all initial members have replied. A cluster that was upgraded never calls it.
+     *
+     * @param seed random for each cluster and equal on its nodes; not secret
+     */
+    default void bootstrapped(long seed) {}
+
+    /**
      * Whether each snapshot copies the whole database; false by default. If so, automatic snapshots also wait for
      * {@link SnapshotConfig#minLogPercent}, so that their cost stays proportional to the writes. Called once, at startup.
      */

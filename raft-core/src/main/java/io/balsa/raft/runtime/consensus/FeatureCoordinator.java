@@ -255,7 +255,12 @@ public final class FeatureCoordinator {
             return Optional.empty();
         }
         request.appendedInTerm = core.currentTerm();
-        return Optional.of(new StateEntry(survey.activation(log.committed(), request.levels), request.future));
+        return Optional.of(new StateEntry(activation(survey, request.levels), request.future));
+    }
+
+    private GroupState activation(LevelSurvey survey, Levels levels) {
+        GroupState next = survey.activation(log.committed(), levels);
+        return bootstrapTerm == core.currentTerm() ? next.byFirstLeader(log.committed()) : next;
     }
 
     private Optional<Proposal> confirm(Activation request) {
@@ -288,7 +293,12 @@ public final class FeatureCoordinator {
         if (!survey.isComplete()) {
             return Optional.empty();
         }
+        Optional<Proposal> entry = raiseToCommonLevel(current, survey);
         bootstrapTerm = 0;
+        return entry;
+    }
+
+    private Optional<Proposal> raiseToCommonLevel(GroupState current, LevelSurvey survey) {
         FeatureStatus status = survey.status(current);
         int library = status.supported().values().stream()
                 .mapToInt(SupportedLevels::maxLibrary)
@@ -296,7 +306,7 @@ public final class FeatureCoordinator {
                 .orElse(1);
         Levels levels = new Levels(library, current.levels().application());
         return library > current.levels().library() && status.blockers(levels).isEmpty()
-                ? Optional.of(new StateEntry(survey.activation(current, levels), new CompletableFuture<>()))
+                ? Optional.of(new StateEntry(activation(survey, levels), new CompletableFuture<>()))
                 : Optional.empty();
     }
 

@@ -23,8 +23,11 @@ import java.util.TreeMap;
  * @param confirmed false between an activation and the entry that repeats it after its commit. The repetition lets a node that
  *     restarts without a commit index know that the activation is final
  * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a history id
+ * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised it to
+ *     {@link #BOOTSTRAP_LEVEL} or above
  */
-public record GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled) {
+public record GroupState(
+        Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled, boolean initial) {
 
     public static final GroupState BASELINE =
             new GroupState(Levels.BASELINE, History.NONE, true, Collections.emptySortedMap());
@@ -32,8 +35,18 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
     /** The library level from which every frame must be stamped. */
     public static final int STRICT_LEVEL = 2;
 
+    /** The library level from which the log records that a cluster is new. */
+    private static final int BOOTSTRAP_LEVEL = 3;
+
+    private static final byte CONFIRMED = 1;
+    private static final byte INITIAL = 2;
+
     /** Releases without feature levels stop at a session entry with this version. */
     private static final byte VERSION = 2;
+
+    public GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled) {
+        this(levels, history, confirmed, enrolled, false);
+    }
 
     /**
      * The payload of this node's no-ops while nothing is committed; it takes effect only at index 1. Releases without feature
@@ -71,6 +84,17 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
         return new GroupState(levels, history, true, enrolled);
     }
 
+    /** This activation as the cluster's first leader appends it, on top of {@code current}. */
+    public GroupState byFirstLeader(GroupState current) {
+        boolean crosses = current.levels.library() < BOOTSTRAP_LEVEL && levels.library() >= BOOTSTRAP_LEVEL;
+        return new GroupState(levels, history, confirmed, enrolled, crosses);
+    }
+
+    /** Whether the entry at {@code index}, which holds this state, shows that no earlier release has ever run the cluster. */
+    boolean completesBootstrap(long index) {
+        return initial || (index == 1 && levels.library() >= BOOTSTRAP_LEVEL);
+    }
+
     /**
      * The state after an entry, if the entry changes it.
      *
@@ -97,7 +121,7 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
         ByteBuffer out =
                 ByteBuffer.allocate(2 + 3 * Integer.BYTES + history.sizeBytes() + enrolled.size() * 2 * Long.BYTES);
         out.put(VERSION)
-                .put((byte) (confirmed ? 1 : 0))
+                .put(initial ? INITIAL : confirmed ? CONFIRMED : 0)
                 .putInt(levels.library())
                 .putInt(levels.application());
         history.writeTo(out);
@@ -111,14 +135,14 @@ public record GroupState(Levels levels, History history, boolean confirmed, Sort
         ByteBuffer in = bytes.slice();
         try {
             byte version = in.get();
-            boolean confirmed = in.get() != 0;
+            byte stage = in.get();
             Levels levels = new Levels(in.getInt(), in.getInt());
             History history = History.readFrom(in);
             SortedMap<NodeId, Long> enrolled = new TreeMap<>();
             for (int left = in.getInt(); left > 0; left--) {
                 enrolled.put(NodeId.of(in.getLong()), in.getLong());
             }
-            GroupState state = new GroupState(levels, history, confirmed, enrolled);
+            GroupState state = new GroupState(levels, history, stage == CONFIRMED, enrolled, stage == INITIAL);
             if (!ByteBuffer.wrap(state.encode()).equals(bytes)) {
                 throw new IllegalArgumentException("unknown encoding of feature levels, version " + version);
             }

@@ -43,6 +43,19 @@ final class GroupFormatTest {
     }
 
     @Test
+    void onlyTheFirstLeadersStepToLevelThreeIsMarkedAsInitial() {
+        GroupState three = new GroupState(new Levels(3, 3), HISTORY, false, STATE.enrolled());
+        GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolled());
+        String hex = "0202" + "00000003" + STATE_HEX.substring(12);
+
+        assertThat(HexFormat.of().formatHex(three.byFirstLeader(STATE).encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex))).isEqualTo(three.byFirstLeader(STATE));
+        assertThat(three.byFirstLeader(STATE).confirm()).isEqualTo(three.confirm());
+        assertThat(three.byFirstLeader(three)).isEqualTo(three);
+        assertThat(two.byFirstLeader(GroupState.BASELINE)).isEqualTo(two);
+    }
+
+    @Test
     void theStampKeepsItsBytesAndToleratesLaterFields() {
         Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11);
         String body = HISTORY_HEX + "01" + "0000000200000003" + "000000020000000100000004"
