@@ -27,7 +27,7 @@ import org.sqlite.SQLiteConnection;
  *
  * <p>Methods throw {@link IllegalStateException} for a database error, unless they declare {@link IOException}.
  */
-public final class SqliteStateMachine implements DurableStateMachine, FileSnapshots {
+public sealed class SqliteStateMachine implements DurableStateMachine, FileSnapshots permits ServiceStateMachine {
 
     /** A read-only use of the database. */
     @FunctionalInterface
@@ -48,6 +48,7 @@ public final class SqliteStateMachine implements DurableStateMachine, FileSnapsh
      * @param file created with its directories if missing. A database that this class did not create is refused
      */
     public SqliteStateMachine(Path file, SqliteCommands commands) {
+        ServiceStateMachine.requireWired(getClass(), commands);
         this.file = file.toAbsolutePath();
         this.commands = Objects.requireNonNull(commands, "commands");
         this.scratch = new ScratchDirectory(this.file.resolveSibling(this.file.getFileName() + "-balsa"));

@@ -1,0 +1,38 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.QueryHandler;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** The state machine of a {@link SqliteService}: the adapter, plus the validator and query handler that the node looks for. */
+final class ServiceStateMachine<C, R, Q, A> extends SqliteStateMachine implements CommandValidator, QueryHandler {
+
+    private final SqliteService<C, R, Q, A> service;
+
+    ServiceStateMachine(Path file, SqliteService<C, R, Q, A> service) {
+        super(file, service);
+        this.service = service;
+    }
+
+    /** On the plain adapter, a service would apply commands that were never validated. */
+    static void requireWired(Class<?> adapter, SqliteCommands commands) {
+        if (commands instanceof SqliteService && adapter != ServiceStateMachine.class) {
+            throw new IllegalArgumentException("create the state machine of a SqliteService with its stateMachine method");
+        }
+    }
+
+    @Override
+    public void validate(ByteBuffer command) {
+        byte[] bytes = new byte[command.remaining()];
+        command.get(bytes);
+        service.check(Objects.requireNonNull(service.protocol.commands().validate(bytes), "the command is null"));
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        Q decoded = Objects.requireNonNull(service.protocol.queries().decode(query), "the query is null");
+        return query(db -> service.protocol.queryResults().encode(service.read(db, decoded)));
+    }
+}

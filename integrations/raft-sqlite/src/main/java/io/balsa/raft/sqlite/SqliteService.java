@@ -1,0 +1,94 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.typed.Protocol;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+
+/**
+ * Typed commands and queries on SQLite, under the rules of {@link SqliteCommands}. Its {@link #stateMachine} refuses commands
+ * that do not decode, and serves the queries of every client of the protocol.
+ *
+ * <pre>{@code
+ * SqliteService.of(PROTOCOL, Book::create, Book::post, Book::balance).stateMachine(Path.of("book.db"))
+ * }</pre>
+ *
+ * <p>Extend it to override {@link #check} or a method of {@link SqliteCommands}.
+ *
+ * @param <C> commands
+ * @param <R> results of commands
+ * @param <Q> queries
+ * @param <A> results of queries
+ */
+public abstract class SqliteService<C, R, Q, A> implements SqliteCommands {
+
+    /** Creates the first schema; see {@link SqliteCommands#initialize}. */
+    @FunctionalInterface
+    public interface Schema {
+
+        /** Fills the empty database. */
+        void create(Connection db) throws SQLException;
+    }
+
+    /** Handles a decoded command or query. */
+    @FunctionalInterface
+    public interface Handler<T, U> {
+
+        /** Computes a result that does not refer to the connection. */
+        U handle(Connection db, T request) throws SQLException;
+    }
+
+    final Protocol<C, R, Q, A> protocol;
+
+    /** A service that uses these codecs. */
+    protected SqliteService(Protocol<C, R, Q, A> protocol) {
+        this.protocol = Objects.requireNonNull(protocol, "protocol");
+    }
+
+    /** A service made of functions, which need not depend on this library. */
+    public static <C, R, Q, A> SqliteService<C, R, Q, A> of(
+            Protocol<C, R, Q, A> protocol, Schema schema, Handler<C, R> executor, Handler<Q, A> reader) {
+        Objects.requireNonNull(schema, "schema");
+        Objects.requireNonNull(executor, "executor");
+        Objects.requireNonNull(reader, "reader");
+        return new SqliteService<>(protocol) {
+            @Override
+            public void initialize(Connection db) throws SQLException {
+                schema.create(db);
+            }
+
+            @Override
+            protected R execute(Connection db, C command) throws SQLException {
+                return executor.handle(db, command);
+            }
+
+            @Override
+            protected A read(Connection db, Q query) throws SQLException {
+                return reader.handle(db, query);
+            }
+        };
+    }
+
+    /** A new state machine that runs this service on a file; see {@link SqliteStateMachine}. */
+    public final SqliteStateMachine stateMachine(Path file) {
+        return new ServiceStateMachine<>(file, this);
+    }
+
+    /** Applies a committed command, deterministically. An exception stops the node: report a rejection through the result. */
+    protected abstract R execute(Connection db, C command) throws SQLException;
+
+    /** Evaluates a query, in which writes fail. An exception fails only this query. */
+    protected abstract A read(Connection db, Q query) throws SQLException;
+
+    /** Throws to refuse a command before it is appended. It runs on any thread, like a {@link CommandValidator}. */
+    protected void check(C command) {}
+
+    /** Decodes and executes a command. Override it to see the command's index and term. */
+    @Override
+    public byte[] apply(Connection db, Command command) throws SQLException {
+        return protocol.results().encode(execute(db, protocol.commands().decode(command.data())));
+    }
+}
