@@ -137,6 +137,19 @@ public interface RaftNode extends AutoCloseable {
     CompletableFuture<Long> awaitApplied(long index);
 
     /**
+     * Calls {@link StateMachine#captureContents} when this node has applied exactly this index, which may lie ahead. It needs no
+     * leader and counts as a pending read. There is no timeout: cancel the future to give up.
+     *
+     * @return the view, which the caller must close; or an {@link IllegalStateException} if the node is past the index or a
+     *     snapshot skips it, an {@link UnsupportedOperationException} if the state machine has no view, an
+     *     {@link java.io.UncheckedIOException} if it threw, or a failure of a local read
+     * @throws UnsupportedOperationException as for {@link #features}
+     */
+    default CompletableFuture<StateContents> captureContents(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot capture its contents");
+    }
+
+    /**
      * Transfers leadership to the most suitable voter (section 3.10), refusing proposals meanwhile. If the transfer
      * does not finish within about an election timeout, this node remains leader.
      *

@@ -62,4 +62,15 @@ public interface StateMachine {
     default void restore(InputStream in) throws IOException {
         throw new IOException("this state machine takes no snapshots, so it cannot restore one");
     }
+
+    /**
+     * Captures exactly the contents applied so far, so that {@code balsa verify} can compare them with those of other replicas.
+     * Commands wait during this call, so keep it cheap, as for {@link #snapshot}. An exception fails only the comparison.
+     *
+     * @return the view; empty, the default, if this state machine cannot be compared
+     * @throws IOException if the view cannot be created
+     */
+    default Optional<StateContents> captureContents() throws IOException {
+        return Optional.empty();
+    }
 }

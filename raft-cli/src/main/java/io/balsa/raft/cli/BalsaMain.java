@@ -3,6 +3,7 @@ package io.balsa.raft.cli;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.host.GroupCommands;
 import io.balsa.raft.cli.host.HostCommands;
+import io.balsa.raft.cli.verify.VerifyCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
@@ -17,7 +18,7 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed or refused", "2:usage error", "3:the outcome of a change is unknown"},
-        subcommands = {GroupCommands.class, HostCommands.class})
+        subcommands = {GroupCommands.class, HostCommands.class, VerifyCommand.class})
 public final class BalsaMain extends MainCommand implements Survey.Discovering {
 
     private BalsaMain() {}

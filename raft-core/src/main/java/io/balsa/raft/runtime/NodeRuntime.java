@@ -21,6 +21,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SnapshotAdmin;
+import io.balsa.raft.StateContents;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
@@ -411,6 +412,15 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public CompletableFuture<Long> awaitApplied(long index) {
         return submitRead(ReadPolicy.LOCAL, index, applied -> index);
+    }
+
+    @Override
+    public CompletableFuture<StateContents> captureContents(long index) {
+        ContentsCapture request = new ContentsCapture(parts.stateMachine(), index);
+        CompletableFuture<StateContents> read = ask(node -> node.readExactly(index, request::capture)
+                .orElseGet(() -> CompletableFuture.failedFuture(overloaded("too many pending reads"))));
+        request.closeIfFailed(read);
+        return read;
     }
 
     private <T> CompletableFuture<T> submitRead(ReadPolicy policy, long minIndex, LongFunction<T> query) {

@@ -486,6 +486,14 @@ public final class RunningNode implements Transport.Receiver {
         return Optional.of(read.future());
     }
 
+    /** Queues a local read before which no later entry is applied. The query receives the applied index, which may be higher. */
+    <T> Optional<CompletableFuture<T>> readExactly(long index, LongFunction<T> query) {
+        Optional<ReadSlots.Slot<T>> slot = readSlots.tryAcquire();
+        slot.ifPresent(future -> apply.readExactly(
+                new PendingRead<>(due -> query.apply(apply.appliedIndex()), future, future::release, index, false)));
+        return slot.map(future -> future);
+    }
+
     CompletableFuture<Membership> change(Function<Membership, MembershipChange> change) {
         CompletableFuture<Membership> future = new CompletableFuture<>();
         consensus.ask(new AdminRequest.Change(change, future));

@@ -35,13 +35,13 @@ public final class ClusterOptions {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "How long to try (default: 10s; 6m for membership changes and backups).")
+            description = "How long to try (default: 10s; 6m for membership changes and backups; 1h for verify).")
     private @Nullable Duration timeout;
 
     @Option(
             names = "--group",
             paramLabel = "N",
-            description = "The Raft group, on servers that host several (default: 0; for status and doctor, all).")
+            description = "The Raft group, on servers that host several (default: 0; for status, doctor and verify, all).")
     private @Nullable Integer group;
 
     private final Map<Duration, AdminClient> clients = new HashMap<>();
@@ -120,7 +120,8 @@ public final class ClusterOptions {
         return clientWith(timeout(otherwise));
     }
 
-    private AdminClient cappedClient(Duration cap) {
+    /** A client whose requests take no longer than this, or than the user says. */
+    public AdminClient cappedClient(Duration cap) {
         return clientWith(Collections.min(List.of(timeout(cap), cap)));
     }
 

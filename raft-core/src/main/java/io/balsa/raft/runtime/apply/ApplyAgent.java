@@ -72,6 +72,7 @@ public final class ApplyAgent extends AbstractAgent {
     // Used by this agent only, unless it hangs: see abandon.
     private final Deque<PendingBatch> batches = new ConcurrentLinkedDeque<>();
     private final Queue<DueReads> reads = new PriorityBlockingQueue<>();
+    private final ExactReads exactReads = new ExactReads();
     private boolean awaitsLoad;
     private volatile long publishedIndex; // trails the position during a transaction
     private volatile boolean stopped;
@@ -180,6 +181,12 @@ public final class ApplyAgent extends AbstractAgent {
         afterRequest();
     }
 
+    /** Serves a read right after its minimum index is applied, unless this node is past it or a snapshot skips it. */
+    public void readExactly(PendingRead<?> read) {
+        arrivedReads.put(DueReads.exact(read));
+        afterRequest();
+    }
+
     /** A caller has cancelled a read, whose index may never be applied. */
     public void onReadCancelled() {
         cancelledReads.incrementAndGet();
@@ -246,8 +253,10 @@ public final class ApplyAgent extends AbstractAgent {
         if (divergence.isPresent()) {
             return work + rejectPending(divergence.get());
         }
-        work += applyLoaded();
-        work += database == null ? applyQueued(commitIndex) : applyTransaction(database, commitIndex);
+        long limit = exactReads.limit(position.index());
+        long lastIndex = Math.min(commitIndex, limit);
+        work += applyLoaded(limit);
+        work += database == null ? applyQueued(lastIndex) : applyTransaction(database, lastIndex);
         work += serveReads();
         committed.releaseBefore(position.index() + 1);
         snapshots.poll(position, commitIndex - position.index(), pendingBytes.isNearlyUsedUp(), this::execute);
@@ -311,6 +320,9 @@ public final class ApplyAgent extends AbstractAgent {
         for (DueReads due : arrivedReads.takeAll()) {
             if (due.index() <= position.index() || !due.releaseIfCancelled()) {
                 reads.add(due);
+                if (due.isExact()) {
+                    exactReads.add(due);
+                }
             }
         }
         if (isPurgeDue()) {
@@ -364,7 +376,8 @@ public final class ApplyAgent extends AbstractAgent {
         return work;
     }
 
-    private int applyLoaded() {
+    /** Entries beyond the limit are dropped, and loaded again. */
+    private int applyLoaded(long limit) {
         int work = 0;
         for (List<EntryRun> runs : loaded.takeAll()) {
             awaitsLoad = false;
@@ -372,7 +385,7 @@ public final class ApplyAgent extends AbstractAgent {
                 if (stopped) {
                     return work; // abandoned during the previous run
                 }
-                apply(run, run.lastIndex());
+                apply(run, Math.min(run.lastIndex(), limit));
                 work++;
             }
         }

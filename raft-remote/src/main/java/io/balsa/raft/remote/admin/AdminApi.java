@@ -8,6 +8,7 @@ import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.http.Route;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,10 +16,10 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * The routes below {@code /admin/}: membership, leadership, feature levels and snapshots. Thread-safe.
+ * The routes below {@code /admin/}: membership, leadership, feature levels, snapshots and digests. Thread-safe.
  *
  * <p>200 means that the operation completed; 409 that it was refused; 307 and 503 that it had no effect; 504 that the
- * outcome is unknown. Changes and exports need {@link Right#ADMIN}; {@link Right#READ} suffices for the rest.
+ * outcome is unknown. Changes, exports and digests need {@link Right#ADMIN}; {@link Right#READ} suffices for the rest.
  */
 public final class AdminApi implements Route.Handler {
 
@@ -28,9 +29,12 @@ public final class AdminApi implements Route.Handler {
     /** Either right allows inspecting a node. */
     public static final Set<Right> INSPECT = Set.of(Right.READ, Right.ADMIN);
 
+    private static final Duration DIGEST_LEASE = Duration.ofSeconds(30);
+
     private final IntFunction<RaftNode> nodes;
     private final AddressBook addresses;
     private final Downloads downloads;
+    private final Digests digests = new Digests(DIGEST_LEASE);
 
     /**
      * Creates the API.
@@ -82,7 +86,7 @@ public final class AdminApi implements Route.Handler {
             OwnOrigin.refuseCrossOrigin(request.exchange());
         }
         allowOnly(route.kind().parameters(method), request);
-        return new AdminCall(nodes.apply(request.group()), addresses, downloads, request).run(route);
+        return new AdminCall(nodes.apply(request.group()), addresses, downloads, digests, request).run(route);
     }
 
     /** Ignoring a misspelt parameter would make a conditional change unconditional. */

@@ -49,12 +49,14 @@ final class AdminCall {
     private final RaftNode node;
     private final AddressBook addresses;
     private final Downloads downloads;
+    private final Digests digests;
     private final Request request;
 
-    AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Request request) {
+    AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Digests digests, Request request) {
         this.node = node;
         this.addresses = addresses;
         this.downloads = downloads;
+        this.digests = digests;
         this.request = request;
     }
 
@@ -71,6 +73,7 @@ final class AdminCall {
                 case SNAPSHOT -> reads ? latestSnapshot() : takeSnapshot();
                 case FEATURES -> reads ? features() : activate();
                 case EXPORT -> export();
+                case DIGEST -> digests.serve(node, request);
                 case TRANSFER -> transfer();
                 case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> change(changeOf(route, ifIndex));
             };

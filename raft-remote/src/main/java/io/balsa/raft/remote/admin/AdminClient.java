@@ -7,6 +7,8 @@ import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -232,6 +234,27 @@ public final class AdminClient {
         if (!taken.field("reason").equals(ChangeRefusal.NOTHING_TO_SNAPSHOT.name())) {
             taken.requireSuccess();
         }
+    }
+
+    /**
+     * Starts a job that hashes a server's contents at a log index, or reports its {@code state}. Repeat the call while that is
+     * {@code waiting} or {@code hashing}: a job that is not polled for 30 seconds ends. Another index restarts the job.
+     *
+     * @param job a unique name of up to 64 letters, digits and hyphens
+     */
+    public JsonNode digest(URI server, String job, long index) {
+        return http.sendTo(server, "POST", digestPath(job), StrictJson.write(Map.of("index", index)))
+                .requireSuccess()
+                .json();
+    }
+
+    /** Ends a job of {@link #digest}, if the server has it. */
+    public void cancelDigest(URI server, String job) {
+        http.sendTo(server, "DELETE", digestPath(job)).requireSuccess();
+    }
+
+    private String digestPath(String job) {
+        return inGroup("/admin/digest?job=" + URLEncoder.encode(job, StandardCharsets.UTF_8));
     }
 
     private JsonNode change(String method, String path, Map<String, ?> body) {

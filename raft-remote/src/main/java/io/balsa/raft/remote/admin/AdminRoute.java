@@ -15,6 +15,7 @@ record AdminRoute(Kind kind, long id) {
     static final String PREFIX = "/admin/";
     static final String IF_INDEX = "ifIndex";
     static final String CONSISTENCY = "consistency";
+    static final String JOB = "job";
 
     /** The admin resources. */
     enum Kind {
@@ -27,7 +28,8 @@ record AdminRoute(Kind kind, long id) {
         TRANSFER("POST"),
         FEATURES("GET, POST"),
         SNAPSHOT("GET, POST"),
-        EXPORT("GET");
+        EXPORT("GET"),
+        DIGEST("POST, DELETE");
 
         private final String methods;
 
@@ -50,6 +52,7 @@ record AdminRoute(Kind kind, long id) {
                 case MEMBERS -> method.equals("POST") ? List.of(IF_INDEX) : List.of();
                 case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> List.of(IF_INDEX);
                 case EXPORT -> List.of(CONSISTENCY);
+                case DIGEST -> List.of(JOB);
                 case TRANSFER, FEATURES, SNAPSHOT -> List.of();
             };
         }
@@ -62,7 +65,7 @@ record AdminRoute(Kind kind, long id) {
             throw new HttpProblem(
                     404,
                     "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
-                            + " and priority, transfer, features, snapshot and snapshot/export");
+                            + " and priority, transfer, features, digest, snapshot and snapshot/export");
         }
         return new AdminRoute(kind.get(), kind.get() == Kind.MEMBERS || segments.size() == 1 ? 0 : idIn(segments));
     }
@@ -87,6 +90,7 @@ record AdminRoute(Kind kind, long id) {
         return switch (String.join("/", segments)) {
             case "transfer" -> Optional.of(Kind.TRANSFER);
             case "features" -> Optional.of(Kind.FEATURES);
+            case "digest" -> Optional.of(Kind.DIGEST);
             case "snapshot" -> Optional.of(Kind.SNAPSHOT);
             case "snapshot/export" -> Optional.of(Kind.EXPORT);
             default -> Optional.empty();
