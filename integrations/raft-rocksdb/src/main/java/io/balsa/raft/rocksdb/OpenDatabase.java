@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
+import io.balsa.raft.StateContents;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class OpenDatabase implements AutoCloseable {
     private final List<ColumnFamilyHandle> families = new ArrayList<>();
     private final Map<Long, byte[]> heldRecords = new TreeMap<>();
     private final LongConsumer onWrite = this::countBytes;
+    private final RocksContents contents = new RocksContents();
     private final RocksDB db;
     private final ColumnFamilyHandle records;
     private int heldTransactions; // committed but not written; the batch's latest save point follows them
@@ -130,6 +132,12 @@ final class OpenDatabase implements AutoCloseable {
         return ByteBuffer.allocate(Long.BYTES).putLong(key).array();
     }
 
+    /** No transaction may be open. */
+    StateContents captureContents() throws RocksDBException {
+        write();
+        return contents.capture(db, readOptions);
+    }
+
     void checkpoint(Path target) throws RocksDBException {
         flush(); // the checkpoint's own flush may first wait for compactions
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
@@ -154,6 +162,7 @@ final class OpenDatabase implements AutoCloseable {
                 write();
             }
         } finally {
+            contents.close();
             families.forEach(ColumnFamilyHandle::close);
             db.close();
             releaseHandles();

@@ -8,12 +8,14 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.StateContents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -116,6 +118,15 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
             throw new IOException(describe("checkpoint", e), e);
         }
         return new RocksCapture(checkpoint);
+    }
+
+    @Override
+    public synchronized Optional<StateContents> captureContents() throws IOException {
+        try {
+            return Optional.of(database().captureContents());
+        } catch (RocksDBException e) {
+            throw new IOException(describe("read", e), e);
+        }
     }
 
     @Override
