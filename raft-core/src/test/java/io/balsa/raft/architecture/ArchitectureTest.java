@@ -68,6 +68,7 @@ final class ArchitectureTest {
             Map.entry("core", Set.of("cluster", "storage", "message")),
             Map.entry(API, Set.of("cluster", "event", "metrics", "storage", "transport", "session")),
             Map.entry("typed", Set.of(API)),
+            Map.entry("imports", Set.of("cluster", "storage", "runtime", API)),
             Map.entry("assembly", Set.of("cluster", "event", "storage", "transport", API)),
             Map.entry(
                     "runtime",
@@ -154,6 +155,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ASSEMBLY = importsOnlyAllowed("assembly");
+
+    @ArchTest
+    static final ArchRule IMPORTS = importsOnlyAllowed("imports");
 
     @ArchTest
     static final ArchRule TYPED = importsOnlyAllowed("typed");

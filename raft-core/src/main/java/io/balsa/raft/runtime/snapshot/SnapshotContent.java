@@ -136,7 +136,7 @@ public final class SnapshotContent {
     }
 
     /** The files of a file-set snapshot: the library's, then the state machine's. */
-    static List<SnapshotFile> files(List<Captured> sections, FileCapture capture, SnapshotFile.Progress progress)
+    public static List<SnapshotFile> files(List<Captured> sections, FileCapture capture, SnapshotFile.Progress progress)
             throws IOException {
         ByteArrayOutputStream library = new ByteArrayOutputStream();
         write(library, false, sections, out -> {});

@@ -1,0 +1,88 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.divergence.Quarantine;
+import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.runtime.snapshot.ExportSink;
+import io.balsa.raft.runtime.snapshot.SnapshotAgent;
+import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.List;
+
+/** The snapshot of a new history that has applied only its first no-op, with given files as the state machine's data (ADR 93). */
+public final class InitialSnapshot {
+
+    private static final LogPosition FIRST = new LogPosition(1, 1);
+
+    /** No real node is a member, so a seeded store can lead only after its membership is forced, which forks the history. */
+    private static final Membership PLACEHOLDER = Membership.ofVoters(List.of(Member.of(Integer.MAX_VALUE, "imported")));
+
+    /** Observes the export, and throws to cancel it. */
+    @FunctionalInterface
+    public interface Progress {
+        void report(int percent) throws IOException;
+    }
+
+    private final Progress progress;
+    private long blocks;
+    private long steps;
+
+    private InitialSnapshot(Progress progress) {
+        this.progress = progress;
+    }
+
+    /** Writes and syncs a new file in the format of a backup. */
+    public static ExportedSnapshot export(
+            String cluster, Levels levels, List<SnapshotFile> data, Path target, Progress progress) throws IOException {
+        List<SnapshotFile> files = SnapshotContent.files(libraryState(levels), () -> data, () -> {});
+        InitialSnapshot export = new InitialSnapshot(progress);
+        export.countBlocks(files);
+        try (ExportSink sink = new ExportSink(cluster, new SnapshotAgent.Label(FIRST, 0, PLACEHOLDER), target, () -> false)) {
+            FileManifest.writeStream(files, sink::write, export::step);
+            return new ExportedSnapshot(cluster, sink.commit());
+        } catch (StorageException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Applies a real bootstrap entry, so that levels, history id and result hash begin as in any other cluster. */
+    private static List<SnapshotContent.Captured> libraryState(Levels levels) {
+        History history = new History(new SecureRandom().nextLong() | 1, false, List.of());
+        GroupState group = new GroupState(levels, history, true, Collections.emptySortedMap());
+        ReplicatedState state = new ReplicatedState(
+                command -> new byte[0],
+                new ResultHashes(1, new Quarantine(0), checkpoint -> {}),
+                new SupportedLevels(levels.library(), 1, levels.application()));
+        var unused = state.apply(EntryRun.of(new LogEntry(FIRST, EntryKind.NO_OP, group.encode())), FIRST.index());
+        return state.capture();
+    }
+
+    private void countBlocks(List<SnapshotFile> files) throws IOException {
+        for (SnapshotFile file : files) {
+            long bytes = file.linkSource().isPresent() ? Files.size(file.linkSource().get()) : 0;
+            blocks += bytes / FileManifest.BLOCK_BYTES + 1;
+        }
+    }
+
+    private void step() throws IOException {
+        progress.report((int) Math.min(99, 50 * steps++ / blocks)); // each block is read twice
+    }
+}
