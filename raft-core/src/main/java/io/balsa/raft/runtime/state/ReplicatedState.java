@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
+import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
@@ -106,6 +107,14 @@ public final class ReplicatedState implements SnapshotContent.Library {
         int from = group.levels().application();
         group = next;
         checkSessions();
+        if (next.completesBootstrap(index) && stateMachine instanceof DurableStateMachine durable) {
+            try {
+                durable.bootstrapped(next.history().id());
+            } catch (Throwable e) {
+                locate(e, index, index);
+                throw e;
+            }
+        }
         if (next.levels().application() != from) {
             ApplyScope.enter(next.levels().library());
             try {
