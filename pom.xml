@@ -68,7 +68,7 @@
     <argLine></argLine>
     <!-- A JUnit tag expression that selects the test tier: see CONTRIBUTING.md. -->
     <test.tags>!long &amp; !soak &amp; !compatibility</test.tags>
-    <!-- The highest JIT level of test JVMs. Short tests end before C2 (level 4) repays its CPU time. -->
+    <!-- The highest JIT level of unit tests. Short tests end before C2 (level 4) repays its CPU time. -->
     <test.jit>1</test.jit>
     <test.jvm.flags>-XX:+UseSerialGC</test.jvm.flags>
     <!-- Unit tests: a class of them for each processor at a time. -->
@@ -324,7 +324,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} -ea -XX:TieredStopAtLevel=${test.jit} ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} -ea -XX:TieredStopAtLevel=1 ${test.jvm.flags}</argLine>
             <groups>${test.tags}</groups>
             <forkCount>1C</forkCount>
             <useModulePath>false</useModulePath>

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dgroups.seed=N} fixes the faults and the active groups, but not the timing. A failed run keeps its logs, data and history.
  */
-@Tag("long")
+@Tag("soak")
 @DisplayName("A hundred groups on three host processes")
 class ManyGroupsIT {
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -125,10 +124,20 @@ class CompatibilityIT {
         assertSamples("backup");
     }
 
-    @ParameterizedTest(name = "over {0}")
-    @ValueSource(strings = {"http", "https"})
+    @Test
     @DisplayName("replaces it node by node under writes, with an old and a new leader, and can be rolled back")
-    void rollingUpgrade(String scheme) throws Exception {
+    void rollingUpgradeWithTls() throws Exception {
+        rollingUpgrade("https");
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("replaces it node by node without TLS")
+    void rollingUpgradeWithoutTls() throws Exception {
+        rollingUpgrade("http");
+    }
+
+    private void rollingUpgrade(String scheme) throws Exception {
         startOldCluster(scheme);
         Map<String, String> acknowledged;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** With {@code -Dbig.state=1g} there is a gigabyte of state; 48 MiB unless set, which is more than fits in the servers' caches. */
-@Tag("long")
+@Tag("soak")
 @DisplayName("A state that is larger than the heap")
 class KvBigStateIT {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code -Dmembership.writes=N} it waits for so many writes between the steps; 300 unless set. */
-@Tag("long")
+@Tag("soak")
 @DisplayName("A cluster of real processes whose members change while clients write")
 class KvMembershipIT {
 

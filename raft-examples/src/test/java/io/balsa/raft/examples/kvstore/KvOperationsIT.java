@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and the choices, but not timing or who wins an election. Odd seeds forward writes; even seeds redirect clients. A failed
  * run keeps its logs, data and history.
  */
-@Tag("long")
+@Tag("soak")
 @DisplayName("A cluster of real processes under mixed operations")
 class KvOperationsIT {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code -Doverload.seconds=300} it takes five minutes; 10 s unless set. */
-@Tag("long")
+@Tag("soak")
 @DisplayName("Servers of 64 MB of heap, one of them stopped, under more writes than they can take")
 class KvOverloadIT {
 
