@@ -10,6 +10,7 @@ module io.balsa.raft {
     exports io.balsa.raft.assembly;
     exports io.balsa.raft.cluster;
     exports io.balsa.raft.event;
+    exports io.balsa.raft.imports;
     exports io.balsa.raft.metrics;
     exports io.balsa.raft.storage;
     exports io.balsa.raft.text;
