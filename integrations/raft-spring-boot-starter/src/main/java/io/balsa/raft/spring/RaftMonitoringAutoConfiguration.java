@@ -10,10 +10,12 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Gives Actuator the metrics and health of the application's {@link RaftNode} bean, auto-configured or not. */
 @AutoConfiguration(after = RaftNodeAutoConfiguration.class)
 @ConditionalOnSingleCandidate(RaftNode.class)
+@Import(Boot3HealthConfiguration.class)
 public final class RaftMonitoringAutoConfiguration {
 
     RaftMonitoringAutoConfiguration() {}

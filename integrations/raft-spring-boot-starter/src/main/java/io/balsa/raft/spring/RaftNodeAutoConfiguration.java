@@ -16,12 +16,14 @@ import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
 import java.nio.file.Path;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
 
 /** Runs a node with the application's {@link StateMachine} bean, if any {@code balsa.node} property is set. */
 @AutoConfiguration
@@ -31,9 +33,19 @@ import org.springframework.context.annotation.Conditional;
 public final class RaftNodeAutoConfiguration {
 
     private final RaftProperties properties;
+    private final RaftProperties.Node node;
+    private final BuilderSettings settings;
 
-    RaftNodeAutoConfiguration(RaftProperties properties) {
+    RaftNodeAutoConfiguration(RaftProperties properties, Environment environment) {
+        Variables variables = new Variables(environment);
         this.properties = properties;
+        node = properties.node().completedBy(variables);
+        settings = new BuilderSettings(variables);
+    }
+
+    @Bean
+    static NodeOwnedBeans raftNodeOwnedBeans(ConfigurableBeanFactory beans) {
+        return new NodeOwnedBeans(beans);
     }
 
     @Bean
@@ -43,7 +55,6 @@ public final class RaftNodeAutoConfiguration {
             Transport transport,
             Storage storage,
             ObjectProvider<RaftNodeCustomizer> customizers) {
-        RaftProperties.Node node = properties.node();
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(required("cluster", properties.cluster()))
                 .id(required("node.id", node.id()))
@@ -65,27 +76,26 @@ public final class RaftNodeAutoConfiguration {
     }
 
     @Bean
-    NodeLifecycle raftNodeLifecycle(RaftNode node, ObjectProvider<LeadershipListener> listeners) {
-        listeners.orderedStream().forEach(node::onLeadership);
-        return new NodeLifecycle(node);
+    NodeLifecycle raftNodeLifecycle(RaftNode raftNode, ObjectProvider<LeadershipListener> listeners) {
+        listeners.orderedStream().forEach(raftNode::onLeadership);
+        return new NodeLifecycle(raftNode);
     }
 
     @Bean
     @ConditionalOnMissingBean
     RaftConfig raftConfig() {
         SnapshotConfig.Builder snapshots =
-                BuilderSettings.apply("balsa.snapshots", properties.snapshots(), SnapshotConfig.builder());
+                settings.apply("balsa.snapshots", properties.snapshots(), SnapshotConfig.builder());
         // Spring applications are usually stopped for a deployment, which should not cost an election.
         RaftConfig.Builder builder = RaftConfig.builder().transferOnClose(true).snapshots(snapshots.build());
-        return BuilderSettings.apply("balsa.config", properties.config(), builder)
-                .build();
+        return settings.apply("balsa.config", properties.config(), builder).build();
     }
 
     @Bean(destroyMethod = "") // the node closes it
     @ConditionalOnMissingBean(Storage.class)
     FileStorage raftStorage() {
-        Path data = Path.of(required("node.data", properties.node().data()));
-        return BuilderSettings.apply("balsa.storage", properties.storage(), FileStorage.builder(new NioDisk(data)))
+        Path data = Path.of(required("node.data", node.data()));
+        return settings.apply("balsa.storage", properties.storage(), FileStorage.builder(new NioDisk(data)))
                 .build();
     }
 
@@ -93,8 +103,7 @@ public final class RaftNodeAutoConfiguration {
     @ConditionalOnMissingBean(Transport.class)
     HttpTransport raftTransport(ObjectProvider<SslBundles> bundles) {
         RaftProperties.Peers peers = properties.peers();
-        String listen =
-                peers.listen() != null ? peers.listen() : properties.node().ownAddress();
+        String listen = peers.listen() != null ? peers.listen() : node.ownAddress();
         if (listen == null) {
             throw new IllegalArgumentException(
                     "balsa.node.members has no address for this node; add it, or set balsa.peers.listen to join");
@@ -111,7 +120,7 @@ public final class RaftNodeAutoConfiguration {
         } else if (peers.plaintext()) {
             builder.plainHttp();
         }
-        return BuilderSettings.apply("balsa.transport", properties.transport(), builder)
+        return settings.apply("balsa.transport", properties.transport(), builder)
                 .build();
     }
 }

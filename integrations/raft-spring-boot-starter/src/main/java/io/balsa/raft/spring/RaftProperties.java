@@ -1,13 +1,18 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.text.Durations;
+import io.balsa.raft.text.Lists;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The {@code balsa.*} properties. Not public, so that the records can gain components.
@@ -49,6 +54,11 @@ record RaftProperties(
             @DefaultValue Map<Long, String> addressOverrides,
             boolean join,
             boolean rebuildState) {
+
+        Node completedBy(Variables variables) {
+            Map<Long, String> overrides = variables.complete("balsa.node.address-overrides", addressOverrides);
+            return new Node(id, data, members, learners, overrides, join, rebuildState);
+        }
 
         @Nullable
         String ownAddress() {
@@ -110,14 +120,45 @@ record RaftProperties(
             @DefaultValue List<String> seeds,
             @Nullable String token,
             @Nullable String sslBundle,
-            @Nullable Duration timeout,
+            @Nullable String timeout,
             boolean plaintext) {
+
+        /** Spring has already split the list at its commas. */
+        List<String> seedList() {
+            String text = required("client.seeds", String.join(",", seeds));
+            try {
+                return Lists.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw invalid("balsa.client.seeds", e);
+            }
+        }
+
+        /** Spring's syntax comes first, because it was released: {@code 500} is in milliseconds, and {@code 1M} a minute. */
+        Optional<Duration> timeoutDuration() {
+            if (timeout == null || timeout.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                return Optional.of(DurationStyle.detectAndParse(timeout));
+            } catch (IllegalArgumentException notSpringSyntax) {
+                try {
+                    return Optional.of(Durations.parse(timeout));
+                } catch (IllegalArgumentException e) {
+                    throw invalid("balsa.client.timeout", e);
+                }
+            }
+        }
 
         /** Omits the token. */
         @Override
         public String toString() {
             return "Client" + seeds;
         }
+    }
+
+    static IllegalArgumentException invalid(String property, Exception cause) {
+        String reason = NestedExceptionUtils.getMostSpecificCause(cause).getMessage();
+        return new IllegalArgumentException(property + " is invalid: " + reason, cause);
     }
 
     static <T> T required(String name, @Nullable T value) {

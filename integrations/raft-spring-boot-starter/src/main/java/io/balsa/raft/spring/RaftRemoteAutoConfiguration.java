@@ -74,9 +74,9 @@ public final class RaftRemoteAutoConfiguration {
         RaftProperties.Client client = properties.client();
         RaftClient.Builder builder = RaftClient.builder()
                 .cluster(required("cluster", properties.cluster()))
-                .seeds(client.seeds());
+                .seeds(client.seedList());
         Optional.ofNullable(client.token()).ifPresent(builder::token);
-        Optional.ofNullable(client.timeout()).ifPresent(builder::timeout);
+        client.timeoutDuration().ifPresent(builder::timeout);
         sslContext(client.sslBundle()).ifPresent(builder::tls);
         if (client.plaintext()) {
             builder.plaintext();

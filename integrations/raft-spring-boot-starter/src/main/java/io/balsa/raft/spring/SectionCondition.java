@@ -19,8 +19,11 @@ abstract class SectionCondition implements Condition {
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        Variables variables = new Variables(context.getEnvironment());
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(context.getEnvironment())) {
-            if (source.containsDescendantOf(prefix) == ConfigurationPropertyState.PRESENT) {
+            ConfigurationPropertySource settings =
+                    source.filter(name -> prefix.isAncestorOf(name) && !variables.isServiceLink(name.toString()));
+            if (settings.containsDescendantOf(prefix) == ConfigurationPropertyState.PRESENT) {
                 return true;
             }
         }

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Command;
+import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -21,6 +25,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +53,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @DisplayName("The Spring Boot starter")
@@ -123,7 +129,8 @@ class StarterTest {
                         "balsa.config.idle-strategy=park",
                         "balsa.snapshots.every-entries=5_000")
                 .withBean(RaftNodeCustomizer.class, () -> builder -> builder.cluster("custom"))
-                .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
+                .withClassLoader(
+                        new FilteredClassLoader("org.springframework.boot.health", "org.springframework.boot.actuate"))
                 .run(context -> {
                     RaftConfig config = context.getBean(RaftConfig.class);
                     assertThat(config.electionTimeout()).hasMillis(1500);
@@ -136,17 +143,109 @@ class StarterTest {
                 });
     }
 
-    @Test
-    @DisplayName("lets environment variables override other properties")
-    void readsTheEnvironment() {
-        Map<String, Object> variables = Map.of("BALSA_CONFIG_ELECTIONTIMEOUT", "3s", "BALSA_TOKEN", "for balsa.jar");
+    @ParameterizedTest(name = "{0} over {1}")
+    @CsvSource({
+        "BALSA_CONFIG_ELECTIONTIMEOUT, election-timeout",
+        "BALSA_CONFIG_ELECTION_TIMEOUT, election-timeout",
+        "BALSA_CONFIG_ELECTION_TIMEOUT, electionTimeout"
+    })
+    @DisplayName("keeps the precedence of property sources, however each spells a setting")
+    void readsTheEnvironment(String variable, String setting) {
+        var variables = environment(Map.of(variable, "3s", "BALSA_TOKEN", "for balsa.jar"));
+        ApplicationContextRunner runner = node("balsa.config." + setting + "=2s");
 
-        node("balsa.config.election-timeout=2s")
-                .withInitializer(context -> context.getEnvironment()
-                        .getPropertySources()
-                        .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)))
+        runner.withInitializer(context -> sources(context).addFirst(variables))
                 .run(context -> assertThat(context.getBean(RaftConfig.class).electionTimeout())
                         .hasSeconds(3));
+        runner.withInitializer(context -> sources(context).addLast(variables))
+                .run(context -> assertThat(context.getBean(RaftConfig.class).electionTimeout())
+                        .hasSeconds(2));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"BALSA_NODE_ADDRESSOVERRIDES_1", "BALSA_NODE_ADDRESS_OVERRIDES_1"})
+    @DisplayName("reads an address override from the environment")
+    void readsAddressOverrides(String variable) {
+        empty.withBean(StateMachine.class, Application::counter)
+                .withPropertyValues(Stream.of(singleNode())
+                        .filter(property -> !property.startsWith("balsa.peers.listen"))
+                        .toArray(String[]::new))
+                .withInitializer(context -> sources(context).addFirst(environment(Map.of(variable, "no address"))))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("'no address'"));
+    }
+
+    @Test
+    @DisplayName("ignores the variables that Kubernetes sets for services named like its sections")
+    void ignoresServiceLinks() {
+        Map<String, Object> links = new HashMap<>();
+        for (String service : List.of("NODE", "NODE_1", "CLIENT", "ENDPOINT", "CONFIG", "STORAGE", "TRANSPORT")) {
+            Stream.of("SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_HTTP", "PORT", "PORT_80_TCP", "PORT_80_TCP_ADDR")
+                    .forEach(suffix -> links.put("BALSA_" + service + "_" + suffix, "80"));
+        }
+
+        empty.withInitializer(context -> sources(context).addFirst(environment(links)))
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RaftNode.class));
+        node().withInitializer(context -> sources(context).addFirst(environment(links)))
+                .run(context -> assertThat(context)
+                        .hasSingleBean(RaftNode.class)
+                        .doesNotHaveBean(RaftEndpoint.class)
+                        .doesNotHaveBean(RaftClient.class));
+    }
+
+    @Test
+    @DisplayName("reports health to the Actuator of Spring Boot 3, unless that is turned off")
+    void supportsBoot3Health() {
+        ApplicationContextRunner runner =
+                node().withClassLoader(new FilteredClassLoader("org.springframework.boot.health"));
+
+        runner.run(context -> await().until(() -> context.getBean(
+                        "raftHealthIndicator", org.springframework.boot.actuate.health.HealthIndicator.class)
+                .health()
+                .getStatus()
+                .equals(org.springframework.boot.actuate.health.Status.UP)));
+        runner.withPropertyValues("management.health.defaults.enabled=false")
+                .run(context -> assertThat(context).doesNotHaveBean("raftHealthIndicator"));
+    }
+
+    @Test
+    @DisplayName("closes each database bean once, whether or not the node uses it")
+    void closesDatabasesOnce() {
+        Database used = new Database();
+        Database spare = new Database();
+        Database unmanaged = new Database();
+
+        empty.withPropertyValues(singleNode())
+                .withBean("used", StateMachine.class, () -> used, definition -> definition.setPrimary(true))
+                .withBean("spare", StateMachine.class, () -> spare)
+                .withBean("unmanaged", Database.class, () -> unmanaged, bean -> bean.setDestroyMethodName(""))
+                .run(context -> context.getBean(RaftNode.class).awaitLeader().get());
+
+        assertThat(List.of(used, spare, unmanaged))
+                .map(database -> database.closes.get())
+                .containsExactly(1L, 1L, 0L);
+    }
+
+    private static final class Database implements DurableStateMachine {
+        final AtomicLong closes = new AtomicLong();
+
+        @Override
+        public byte[] apply(Command command) {
+            return new byte[0];
+        }
+
+        @Override
+        public void open(RecordSink stored) {}
+
+        @Override
+        public void commit(RecordChanges changes) {}
+
+        @Override
+        public void clear() {}
+
+        @Override
+        public void close() {
+            closes.incrementAndGet();
+        }
     }
 
     @ParameterizedTest(name = "{0}")
@@ -161,6 +260,10 @@ class StarterTest {
         "balsa.config.pre-vote=maybe, balsa.config.pre-vote is invalid",
         "balsa.transport.max-frame-bytes=1, balsa.transport.max-frame-bytes is invalid",
         "balsa.peers.secret-file=a balsa.peers.ssl-bundle=b, set only one of",
+        "balsa.transport.port=1, balsa.transport.port is unknown",
+        "balsa.client.token=secret, balsa.client.seeds is not set",
+        "'balsa.client.seeds=127.0.0.1:1,,127.0.0.1:2', balsa.client.seeds is invalid",
+        "balsa.client.seeds=127.0.0.1:1 balsa.client.timeout=soon, balsa.client.timeout is invalid",
         "balsa.endpoint.admin=true, balsa.endpoint.listen is not set"
     })
     @DisplayName("names a wrong property and stores nothing")
@@ -306,6 +409,14 @@ class StarterTest {
                         "truststore.password=secret")
                 .map(setting -> "spring.ssl.bundle.jks.test." + setting)
                 .toArray(String[]::new);
+    }
+
+    private static SystemEnvironmentPropertySource environment(Map<String, Object> variables) {
+        return new SystemEnvironmentPropertySource("systemEnvironment", variables);
+    }
+
+    private static MutablePropertySources sources(ConfigurableApplicationContext context) {
+        return context.getEnvironment().getPropertySources();
     }
 
     private static byte[] increment(ConfigurableApplicationContext context) throws Exception {

@@ -1,0 +1,41 @@
+package io.balsa.raft.spring;
+
+import io.balsa.raft.RaftNode;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** The health indicator for Spring Boot 3, whose Actuator has its types in another package. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(HealthIndicator.class)
+final class Boot3HealthConfiguration {
+
+    @Bean
+    @Conditional(OnEnabled.class)
+    @ConditionalOnMissingBean(name = "raftHealthIndicator")
+    HealthIndicator raftHealthIndicator(RaftNode node) {
+        return () -> {
+            RaftHealthReport report = RaftHealthReport.of(node);
+            return Health.status(report.status()).withDetails(report.details()).build();
+        };
+    }
+
+    /** Like Actuator's {@code ConditionalOnEnabledHealthIndicator}, whose jar cannot be mixed with Spring Boot 4. */
+    static final class OnEnabled implements Condition {
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Environment properties = context.getEnvironment();
+            boolean byDefault = properties.getProperty("management.health.defaults.enabled", Boolean.class, true);
+            return properties.getProperty("management.health.raft.enabled", Boolean.class, byDefault);
+        }
+    }
+}
