@@ -29,6 +29,7 @@
     <module>raft-storage-file</module>
     <module>raft-transport-http</module>
     <module>raft-testkit</module>
+    <module>raft-jackson-constraint</module>
     <module>raft-remote</module>
     <module>raft-cli</module>
     <module>integrations/raft-jackson</module>
@@ -50,6 +51,8 @@
     <slf4j.version>2.0.17</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jackson.version>3.1.8</jackson.version>
+    <!-- The one that jackson-databind asks for. -->
+    <jackson-annotations.version>2.21</jackson-annotations.version>
     <micrometer.version>1.16.9</micrometer.version>
     <spring-boot.version>4.0.10</spring-boot.version>
     <picocli.version>4.7.7</picocli.version>
@@ -162,6 +165,17 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson-annotations.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-jackson-constraint</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -436,6 +450,12 @@
                 <!-- Beside the module's own jar, not in its place. -->
                 <outputFile>${project.build.directory}/${executable.name}.jar</outputFile>
                 <createDependencyReducedPom>false</createDependencyReducedPom>
+                <artifactSet>
+                  <excludes>
+                    <!-- The jar of raft-remote contains it, although the reactor still lists it as a dependency. -->
+                    <exclude>org.eclipse.jetty*:*</exclude>
+                  </excludes>
+                </artifactSet>
                 <filters>
                   <filter>
                     <artifact>*:*</artifact>

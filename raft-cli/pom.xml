@@ -23,13 +23,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-remote</artifactId>
-      <exclusions>
-        <!-- Only RaftEndpoint and RaftClient need it. -->
-        <exclusion>
-          <groupId>org.eclipse.jetty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -50,6 +43,24 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>executable-jar</id>
+            <configuration>
+              <filters combine.children="append">
+                <filter>
+                  <!-- Only RaftEndpoint and RaftClient need Jetty. -->
+                  <artifact>io.balsa:raft-remote</artifact>
+                  <excludes>
+                    <exclude>io/balsa/raft/remote/shaded/**</exclude>
+                    <exclude>META-INF/services/io.balsa.raft.remote.shaded.*</exclude>
+                    <exclude>META-INF/licenses/jetty/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

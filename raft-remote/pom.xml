@@ -30,6 +30,11 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-jackson-constraint</artifactId>
+      <type>pom</type>
+    </dependency>
+    <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-server</artifactId>
       <version>${jetty.version}</version>
@@ -59,6 +64,110 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise a second build would relocate the first one's result. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- Moves Jetty into the jar and out of the published POM: see docs/adr/0097. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>executable-jar</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>relocate-jetty</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>org.eclipse.jetty*:*</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>org.eclipse.jetty</pattern>
+                  <shadedPattern>io.balsa.raft.remote.shaded.jetty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>^META-INF/descriptor/module-info</pattern>
+                  <shadedPattern>module-info</shadedPattern>
+                  <rawString>true</rawString>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- META-INF/maven stays, so that vulnerability scanners find Jetty and its version. -->
+                  <artifact>org.eclipse.jetty*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <!-- Shade drops module-info.class, but relocates this copy like any other class. -->
+            <id>keep-module-descriptor</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy file="${project.build.outputDirectory}/module-info.class" todir="${project.build.outputDirectory}/META-INF/descriptor"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Every build writes the jar. If its bytes are the same, its old time keeps other modules from being recompiled. -->
+            <id>keep-time-of-unchanged-jar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="jar" location="${project.build.directory}/${project.build.finalName}.jar"/>
+                <property name="last" location="${project.build.directory}/last-change"/>
+                <copy todir="${last}" overwrite="true">
+                  <fileset file="${jar}">
+                    <different targetdir="${last}"/>
+                  </fileset>
+                </copy>
+                <touch file="${last}/${project.build.finalName}.jar">
+                  <mergemapper to="${jar}"/>
+                </touch>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -22,5 +22,10 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-jackson-constraint</artifactId>
+      <type>pom</type>
+    </dependency>
   </dependencies>
 </project>

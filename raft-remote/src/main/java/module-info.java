@@ -7,9 +7,19 @@ module io.balsa.raft.remote {
     requires transitive java.net.http;
     requires transitive jdk.httpserver;
     requires transitive tools.jackson.databind;
-    requires org.eclipse.jetty.client;
-    requires org.eclipse.jetty.server;
     requires org.slf4j;
+
+    // The jar contains a relocated Jetty, so only the compiler needs these modules. The rest is what Jetty itself
+    // needs.
+    requires static org.eclipse.jetty.client;
+    requires static org.eclipse.jetty.compression;
+    requires static org.eclipse.jetty.server;
+    requires static java.management;
+    requires java.naming;
+
+    uses org.eclipse.jetty.compression.Compression;
+    uses org.eclipse.jetty.http.HttpFieldPreEncoder;
+    uses org.eclipse.jetty.util.security.CredentialProvider;
 
     exports io.balsa.raft.remote;
     exports io.balsa.raft.remote.admin;

@@ -41,6 +41,7 @@ final class TidyTest {
     /** The modules that are not libraries. Programs may print and wait. */
     private static final Set<String> NOT_LIBRARY = Set.of(
             "raft-bom",
+            "raft-jackson-constraint",
             "raft-cli",
             "raft-examples",
             "integrations/ledger-example",

@@ -48,6 +48,7 @@ public final class RaftClient implements AutoCloseable {
     private final AdminClient.Builder admin = AdminClient.builder();
 
     private RaftClient(ClientSettings settings, Builder builder) {
+        JacksonAnnotations.reportIfTooOld();
         builder.token.ifPresent(admin::token);
         builder.tls.ifPresent(admin::tls);
         if (builder.plaintext) {

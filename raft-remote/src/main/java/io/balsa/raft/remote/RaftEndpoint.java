@@ -159,6 +159,7 @@ public final class RaftEndpoint implements AutoCloseable {
         private boolean livePage;
 
         Builder(Groups groups) {
+            JacksonAnnotations.reportIfTooOld();
             this.groups = groups;
         }
 

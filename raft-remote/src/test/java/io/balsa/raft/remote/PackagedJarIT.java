@@ -1,0 +1,126 @@
+package io.balsa.raft.remote;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.transport.http.TestCertificate;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.w3c.dom.Document;
+
+@DisplayName("The published raft-remote")
+class PackagedJarIT {
+
+    private static final String PROGRAM = """
+            import io.balsa.raft.*;
+            import io.balsa.raft.remote.*;
+            import io.balsa.raft.storage.MemoryStorage;
+            import io.balsa.raft.transport.LocalNetwork;
+            import io.balsa.raft.transport.http.Tls;
+            import java.nio.file.Path;
+
+            public class Program {
+                public static void main(String[] args) throws Exception {
+                    Tls tls = Tls.pem(Path.of(args[0]), Path.of(args[1]), Path.of(args[0]));
+                    try (LocalNetwork network = new LocalNetwork(1);
+                            RaftNode node = RaftNode.builder().cluster("c").id(1).member(1, "1")
+                                    .stateMachine(command -> new byte[] {42})
+                                    .storage(new MemoryStorage()).transport(network.transport()).build();
+                            RaftEndpoint endpoint = RaftEndpoint.builder(node).tls(tls).start();
+                            RaftClient client = RaftClient.builder().cluster("c").tls(tls)
+                                    .seeds(endpoint.uri().toString()).build()) {
+                        node.start();
+                        byte result = client.group(0).propose(new byte[1]).join().result()[0];
+                        System.out.println(RaftClient.class.getModule() + " returned " + result);
+                    }
+                }
+            }
+            """;
+
+    @Test
+    @DisplayName("has classes and services only in its own packages, and carries Jetty's licence")
+    void containsOnlyRelocatedClasses() throws Exception {
+        Path file = Path.of(RaftClient.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+
+        List<String> names;
+        try (JarFile jar = new JarFile(file.toFile())) {
+            names = jar.stream()
+                    .filter(entry -> !entry.isDirectory())
+                    .map(JarEntry::getName)
+                    .toList();
+        }
+
+        assertThat(names)
+                .contains(
+                        "io/balsa/raft/remote/shaded/jetty/server/Server.class",
+                        "META-INF/licenses/jetty/LICENSE",
+                        "META-INF/licenses/jetty/NOTICE")
+                .allMatch(name -> name.matches("io/balsa/raft/remote/.*|module-info.class"
+                        + "|META-INF/(MANIFEST.MF|LICENSE|licenses/.*|maven/.*|services/io.balsa.raft.remote.*)"));
+    }
+
+    @Test
+    @DisplayName("gives its users no dependency but Balsa and Jackson")
+    void publishesNoJetty() throws Exception {
+        Document pom =
+                DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new File("dependency-reduced-pom.xml"));
+
+        String other = XPathFactory.newInstance()
+                .newXPath()
+                .evaluate(
+                        "/project/dependencies/dependency[scope != 'test' and scope != 'provided'"
+                                + " and groupId != 'io.balsa' and groupId != 'tools.jackson.core']/artifactId",
+                        pom);
+
+        assertThat(other).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("serves a command over TLS on the module path, without Jetty's jars")
+    void runsOnTheModulePath(@TempDir Path directory) throws Exception {
+        TestCertificate certificate = TestCertificate.create(directory, "server");
+        String modules = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> new File(entry)
+                        .getName()
+                        .matches("(raft-(core|transport-http|remote)|jackson|slf4j-api)-.*\\.jar"))
+                .collect(joining(File.pathSeparator));
+        Path output = directory.resolve("output");
+
+        Process program = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "--module-path=" + modules,
+                        "--add-modules=io.balsa.raft.remote",
+                        Files.writeString(directory.resolve("Program.java"), PROGRAM)
+                                .toString(),
+                        certificate.certificate().toString(),
+                        certificate.key().toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(program.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            program.destroyForcibly();
+        }
+
+        assertThat(output).content().contains("module io.balsa.raft.remote returned 42");
+    }
+}
