@@ -40,6 +40,17 @@ final class Sqlite {
         }
     }
 
+    /** The first value of a query that returns a row. */
+    static long number(Connection db, String sql) throws SQLException {
+        try (Statement statement = db.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            if (!rows.next()) {
+                throw new SQLException("no row for " + sql);
+            }
+            return rows.getLong(1);
+        }
+    }
+
     /** Overwrites the target in one transaction. It copies pages, so row ids survive, which VACUUM does not promise. */
     static void backUp(SQLiteConnection source, Path target, Runnable onStep) throws SQLException {
         int code = source.getDatabase()

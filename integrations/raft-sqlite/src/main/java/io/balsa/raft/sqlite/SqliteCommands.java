@@ -3,13 +3,17 @@ package io.balsa.raft.sqlite;
 import io.balsa.raft.Command;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 
 /**
  * The application's logic for a {@link SqliteStateMachine}. Methods are called one at a time, and an exception stops the node.
  *
- * <p>The SQL must be deterministic: no {@code random()}, current time, temporary tables or connection counters such as
- * {@code total_changes()} or an earlier command's {@code last_insert_rowid()}, and an {@code ORDER BY} wherever order matters.
- * Close statements before returning, and do not keep the connection, which a restore replaces.
+ * <p>The SQL must be deterministic. {@code random()} and {@code randomblob()} are: all replicas draw the same values, which are
+ * not secret. The database of a new cluster is <i>strict</i>: SQL that reads the clock, depends on the node or on batches, or would
+ * be ignored fails with an {@link SQLException} that names it. Other databases log a warning instead. Neither can check for an
+ * {@code ORDER BY} wherever order matters, or the functions that you register.
+ *
+ * <p>Close statements before returning, and do not keep the connection, which a restore or a migration replaces.
  */
 @FunctionalInterface
 public interface SqliteCommands {
@@ -17,7 +21,8 @@ public interface SqliteCommands {
     /**
      * Applies a command, in a transaction that it shares with earlier and later ones. Never commit, roll back or close the
      * connection, also not through {@code ON CONFLICT ROLLBACK}; use a savepoint to undo one command. Avoid deferred
-     * constraints, because transactions end at different commands on different nodes.
+     * constraints, because transactions end at different commands on different nodes. Each command starts without savepoints
+     * and open cursors, and with {@code last_insert_rowid()} and {@code changes()} at 0.
      *
      * <p>Catch only exceptions that every node gets, such as a constraint violation, and let I/O errors propagate.
      *
@@ -26,17 +31,31 @@ public interface SqliteCommands {
     byte[] apply(Connection db, Command command) throws SQLException;
 
     /**
-     * Fills the empty database that precedes the first command. Once a cluster has run, change its schema through commands or
-     * {@link #levelChanged} instead, so that all nodes do it at the same log index.
+     * Fills the empty database that precedes the first command. Once a cluster has run, change its schema through
+     * {@link #migrations} or commands instead, so that all nodes do it at the same log index.
      */
     default void initialize(Connection db) throws SQLException {}
 
-    /** Handles {@link io.balsa.raft.StateMachine#levelChanged}, under the rules of {@link #apply}. */
+    /**
+     * The migration to each application level that has one, from level 2. When the cluster's level rises, every node runs those
+     * of the levels it passes, in ascending order and before {@link #levelChanged}. A new or wiped node runs {@link #initialize} and
+     * then all of them, so never change or remove a migration whose level was activated, and never add one for such a level.
+     */
+    default Map<Integer, SqliteMigration> migrations() {
+        return Map.of();
+    }
+
+    /**
+     * Handles {@link io.balsa.raft.StateMachine#levelChanged}, under the rules of {@link #apply}. Foreign keys cannot be switched off
+     * here, so rebuild tables in {@link #migrations}.
+     */
     default void levelChanged(Connection db, int from, int to) throws SQLException {}
 
     /**
      * Prepares a new connection, outside a transaction: register functions, or set pragmas such as {@code foreign_keys} and
-     * {@code cache_size}. It must not write. The adapter sets the journal, locking and synchronous modes afterwards.
+     * {@code cache_size}. It is called for the connections of commands, migrations and queries, and must not write.
+     * {@code auto_vacuum} takes effect in a new file, or at a migration's {@code VACUUM}. The journal mode is always WAL, the locking
+     * mode normal, {@code synchronous} at least normal, the encoding UTF-8 and the page size 4096.
      */
     default void configure(Connection db) throws SQLException {}
 }

@@ -8,14 +8,21 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.StateContents;
+import io.balsa.raft.sqlite.CheckedConnection.Work;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 
 /**
@@ -40,6 +47,8 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
     private final Path file;
     private final SqliteCommands commands;
     private final ScratchDirectory scratch;
+    private final Strictness strictness;
+    private final ReadConnection reader;
     private @Nullable WriteConnection writer;
 
     /**
@@ -52,15 +61,18 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
         this.file = file.toAbsolutePath();
         this.commands = Objects.requireNonNull(commands, "commands");
         this.scratch = new ScratchDirectory(this.file.resolveSibling(this.file.getFileName() + "-balsa"));
+        this.strictness = new Strictness(this.file);
+        this.reader = new ReadConnection(this.file, commands);
     }
 
     /**
-     * Runs a query, in which writes fail. Call it inside {@link RaftNode#read}; elsewhere it may see a stale state or part of a
-     * batch.
+     * Runs a query on a read-only connection, so that it cannot affect commands. Call it inside {@link RaftNode#read}; elsewhere it
+     * may see a stale state. A call in the middle of a batch, on the thread that applies it, counts as part of a command: it sees
+     * the batch's writes, and the rules for commands apply.
      */
     public synchronized <T> T query(Query<T> query) {
         try {
-            return writer().read(query);
+            return writer().isApplyingThread() ? writer().read(query) : reader.read(query);
         } catch (SQLException e) {
             throw failure("query", e);
         }
@@ -69,18 +81,28 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
     @Override
     public synchronized void open(RecordSink stored) {
         try {
+            requireReachableMigrations();
             scratch.lock();
-            writer = WriteConnection.open(file, commands);
+            writer = WriteConnection.open(file, commands, strictness);
             writer.reportRecords(stored);
         } catch (IOException | SQLException e) {
             throw failure("open", e);
         }
     }
 
+    private void requireReachableMigrations() throws SQLException {
+        for (int level : commands.migrations().keySet()) {
+            if (level < 2) {
+                throw new SQLException("the migration to level " + level + " would never run: a cluster starts at"
+                        + " application level 1, whose schema comes from initialize");
+            }
+        }
+    }
+
     @Override
     public synchronized byte[] apply(Command command) {
         try {
-            return writer().write(db -> commands.apply(db, command));
+            return writer().write(Work.ofCommand(command, db -> commands.apply(db, command)));
         } catch (SQLException e) {
             throw failure("apply a command to", e);
         }
@@ -89,12 +111,38 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
     @Override
     public synchronized void levelChanged(int from, int to) {
         try {
-            writer().write(db -> {
-                commands.levelChanged(db, from, to);
-                return to;
-            });
+            SortedMap<Integer, SqliteMigration> due = new TreeMap<>(commands.migrations());
+            due.keySet().removeIf(level -> level <= from || level > to);
+            if (!due.isEmpty()) {
+                migrate(due);
+            }
+            writer().write(Work.ofLevel(Scope.SCHEMA, to, db -> commands.levelChanged(db, from, to)));
         } catch (SQLException e) {
             throw failure("change the level of", e);
+        }
+    }
+
+    // From this commit until the node's next one the file has no records, so a crash in between leads to a rebuild.
+    private void migrate(SortedMap<Integer, SqliteMigration> due) throws SQLException {
+        Map<Long, byte[]> records = new TreeMap<>();
+        writer().reportRecords(records::put);
+        writer().commit(new RecordChanges(true, List.of(), Map.of()));
+        closeConnections();
+        for (Map.Entry<Integer, SqliteMigration> migration : due.entrySet()) {
+            try (CheckedConnection connection = WriteConnection.connect(file, commands, strictness)) {
+                Migrations.run(connection, migration.getKey(), migration.getValue());
+            }
+        }
+        writer = WriteConnection.open(file, commands, strictness);
+        writer.stage(new RecordChanges(true, List.of(), records));
+    }
+
+    @Override
+    public synchronized void bootstrapped(long seed) {
+        try {
+            writer().becomeStrict(seed);
+        } catch (SQLException e) {
+            throw failure("set up the new", e);
         }
     }
 
@@ -122,10 +170,16 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
     }
 
     @Override
+    public synchronized Optional<StateContents> captureContents() throws IOException {
+        return Optional.of(SqliteContents.capture(file));
+    }
+
+    @Override
     public synchronized void restore(SnapshotFiles files) throws IOException {
         if (!files.names().equals(List.of(SqliteCapture.NAME))) {
             throw new IOException("not a snapshot of a SqliteStateMachine: it holds " + files.names());
         }
+        strictness.forgetSetup();
         Path staged = scratch.nextPath();
         try {
             Files.copy(files.open(SqliteCapture.NAME), staged);
@@ -143,11 +197,15 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
 
     @Override
     public synchronized void clear() {
-        try (SQLiteConnection source = Sqlite.connectInMemory()) {
-            Sqlite.execute(source, WriteConnection.CREATE_RECORDS);
-            commands.configure(source);
+        strictness.forgetSetup();
+        try (GuardedConnection source = new GuardedConnection(":memory:", new SQLiteConfig())) {
+            Sqlite.execute(source, WriteConnection.CREATE_RECORDS); // fixes the encoding and the page size
+            CheckedConnection checked = new CheckedConnection(source, commands, strictness);
+            if (checked.wantsAutoVacuum()) {
+                Sqlite.execute(source, "VACUUM");
+            }
             source.setAutoCommit(false);
-            commands.initialize(source);
+            checked.run(Work.ofLevel(Scope.SCHEMA, 0, commands::initialize));
             source.setAutoCommit(true);
             replaceWith(source);
         } catch (SQLException e) {
@@ -157,25 +215,29 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
 
     // Unlike a rename, a backup is atomic together with the write-ahead log, and safe beside open readers.
     private void replaceWith(SQLiteConnection source) throws SQLException {
-        closeWriter();
+        closeConnections();
         Sqlite.backUp(source, file, () -> {});
-        writer = WriteConnection.open(file, commands);
+        writer = WriteConnection.open(file, commands, strictness);
     }
 
     @Override
     public synchronized void close() {
         try (scratch) {
-            closeWriter();
+            closeConnections();
         } catch (IOException | SQLException e) {
             throw failure("close", e);
         }
     }
 
-    private void closeWriter() throws SQLException {
+    private void closeConnections() throws SQLException {
         WriteConnection closing = writer;
         writer = null;
-        if (closing != null) {
-            closing.close();
+        try {
+            reader.close(); // first, because only a writer that closes last removes the write-ahead log
+        } finally {
+            if (closing != null) {
+                closing.close();
+            }
         }
     }
 

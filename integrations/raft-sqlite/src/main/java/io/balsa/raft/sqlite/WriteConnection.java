@@ -2,17 +2,26 @@ package io.balsa.raft.sqlite;
 
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
+import io.balsa.raft.sqlite.CheckedConnection.Work;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteCommitListener;
-import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.core.Codes;
+import org.sqlite.core.CoreStatement;
 
-/** The only connection that writes to the live database. It is always inside a transaction. Not thread-safe. */
+/** The only connection that writes to the live database, and the transaction of the current batch. Not thread-safe. */
 final class WriteConnection implements SQLiteCommitListener {
 
     static final String CREATE_RECORDS =
@@ -20,40 +29,80 @@ final class WriteConnection implements SQLiteCommitListener {
     static final String DELETE_RECORDS = "DELETE FROM balsa_records";
 
     private static final int RETAINED_WAL_BYTES = 64 << 20;
+    private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
+    private static final Duration LOCK_RETRY = Duration.ofMillis(1);
 
     private final Path file;
-    private final SQLiteConnection db;
+    private final Strictness strictness;
+    private final CheckedConnection checked;
+    private final GuardedConnection db;
+    private final PreparedStatement begin;
+    private final PreparedStatement end;
     private final PreparedStatement put;
     private final PreparedStatement remove;
+    private final PreparedStatement zeroRowId;
+    private final PreparedStatement zeroChanges;
+    private @Nullable Thread batchThread; // null between transactions
+    private boolean running;
     private boolean committed;
     private boolean rolledBack;
 
-    private WriteConnection(Path file, SQLiteConnection db) throws SQLException {
+    private WriteConnection(Path file, CheckedConnection checked, Strictness strictness) throws SQLException {
         this.file = file;
-        this.db = db;
+        this.checked = checked;
+        this.strictness = strictness;
+        db = checked.db();
+        Sqlite.execute(db, "ATTACH ':memory:' AS balsa_scratch");
+        Sqlite.execute(db, "CREATE TABLE balsa_scratch.balsa_scratch (key INTEGER PRIMARY KEY)");
+        zeroRowId = db.prepareStatement("REPLACE INTO balsa_scratch.balsa_scratch VALUES (0)");
+        zeroChanges = db.prepareStatement("DELETE FROM balsa_scratch.balsa_scratch WHERE 0");
+        begin = db.prepareStatement("BEGIN IMMEDIATE");
+        end = db.prepareStatement("COMMIT");
         put = db.prepareStatement("REPLACE INTO balsa_records VALUES (?, ?)");
         remove = db.prepareStatement("DELETE FROM balsa_records WHERE key = ?");
+        db.getConnectionConfig().setAutoCommit(false); // setAutoCommit would begin a deferred transaction
     }
 
-    static WriteConnection open(Path file, SqliteCommands commands) throws SQLException {
-        SQLiteConnection db = Sqlite.connect(file);
+    static WriteConnection open(Path file, SqliteCommands commands, Strictness strictness) throws SQLException {
+        CheckedConnection checked = connect(file, commands, strictness);
+        try {
+            checked.reviewSchema();
+            if (checked.wantsAutoVacuum()
+                    && Sqlite.number(checked.db(), "PRAGMA auto_vacuum") == 0
+                    && Sqlite.hasRow(checked.db(), "SELECT 1 FROM sqlite_schema WHERE name <> 'balsa_records'")) {
+                strictness.warn("PRAGMA auto_vacuum takes effect only when the file is rewritten; run VACUUM in"
+                        + " SqliteCommands.migrations");
+            }
+            WriteConnection writer = new WriteConnection(file, checked, strictness);
+            checked.db().addCommitListener(writer);
+            return writer;
+        } catch (SQLException | RuntimeException e) {
+            checked.close();
+            throw e;
+        }
+    }
+
+    /** A configured connection to the live database, in auto-commit mode. */
+    static CheckedConnection connect(Path file, SqliteCommands commands, Strictness strictness) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setBusyTimeout((int) LOCK_WAIT.toMillis());
+        GuardedConnection db = new GuardedConnection(file.toUri().toString(), config);
         try {
             if (Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema")
                     && !Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema WHERE name = 'balsa_records'")) {
                 throw new SQLException("Balsa did not create it; use a new file and import the data through commands");
             }
-            Sqlite.execute(db, "PRAGMA journal_mode = WAL");
-            Sqlite.execute(db, "PRAGMA journal_size_limit = " + RETAINED_WAL_BYTES);
-            Sqlite.execute(db, CREATE_RECORDS);
-            commands.configure(db);
             // In these modes a power failure loses only the latest transactions, and a capture never blocks the writer.
-            Sqlite.execute(db, "PRAGMA locking_mode = NORMAL");
             Sqlite.execute(db, "PRAGMA journal_mode = WAL");
             Sqlite.execute(db, "PRAGMA synchronous = NORMAL");
-            db.setAutoCommit(false);
-            WriteConnection writer = new WriteConnection(file, db);
-            db.addCommitListener(writer);
-            return writer;
+            Sqlite.execute(db, "PRAGMA journal_size_limit = " + RETAINED_WAL_BYTES);
+            Sqlite.execute(db, CREATE_RECORDS);
+            CheckedConnection checked = new CheckedConnection(db, commands, strictness);
+            // A database that is not strict has only warned about other modes.
+            Sqlite.execute(db, "PRAGMA locking_mode = NORMAL");
+            Sqlite.execute(db, "PRAGMA journal_mode = WAL");
+            Sqlite.execute(db, "PRAGMA synchronous = " + Math.max(1, Sqlite.number(db, "PRAGMA synchronous")));
+            return checked;
         } catch (SQLException | RuntimeException e) {
             db.close();
             throw e;
@@ -69,36 +118,91 @@ final class WriteConnection implements SQLiteCommitListener {
         }
     }
 
+    /** Whether this thread is applying a batch. What it reads can reach a result, so it must see the batch's writes. */
+    boolean isApplyingThread() {
+        return Thread.currentThread().equals(batchThread);
+    }
+
+    /** Runs a query in the batch's transaction, under the rules of a command. */
     <T> T read(SqliteStateMachine.Query<T> query) throws SQLException {
-        Sqlite.execute(db, "PRAGMA query_only = ON");
+        db.executeUnguarded("PRAGMA query_only = ON");
         try {
-            return query.run(db);
+            return running ? query.run(db) : run(new Work<>(Scope.COMMAND, () -> ByteBuffer.allocate(0), query));
         } finally {
-            if (committed) { // outside RaftNode.read, a query can run in the middle of a batch
-                forceRebuild();
-            } else {
-                Sqlite.execute(db, "PRAGMA query_only = OFF");
+            if (!db.isClosed()) {
+                db.executeUnguarded("PRAGMA query_only = OFF");
             }
         }
     }
 
-    <T> T write(SqliteStateMachine.Query<T> work) throws SQLException {
-        requireIntactTransaction();
+    <T> T write(Work<T> work) throws SQLException {
+        begin();
+        // Otherwise last_insert_rowid() and changes() would show the previous command, or the records if a batch ended there.
+        step(zeroRowId);
+        step(zeroChanges);
+        return run(work);
+    }
+
+    private <T> T run(Work<T> work) throws SQLException {
         T result;
+        running = true;
         try {
-            result = work.run(db);
+            result = checked.run(work);
         } finally {
+            running = false;
             if (committed) {
                 forceRebuild();
             }
         }
         requireIntactTransaction();
+        checked.releaseSavepoints();
         return result;
+    }
+
+    /** Switches to strict rules, unless the application's setup already broke one. */
+    void becomeStrict(long seed) throws SQLException {
+        Optional<Hazard> hazard = strictness.foundInSetup();
+        if (hazard.isPresent() && !strictness.isStrict()) {
+            forceRebuild(); // so that the corrected application initializes the database again
+            throw Strictness.refusal(hazard.get());
+        }
+        begin();
+        checked.becomeStrict(seed);
+    }
+
+    // An outside reader can hold the write lock for a moment, and SQLite waits for it only if the transaction has not read yet.
+    private void begin() throws SQLException {
+        requireIntactTransaction();
+        long start = batchThread == null ? System.nanoTime() : 0;
+        while (batchThread == null) {
+            try {
+                step(begin);
+                batchThread = Thread.currentThread();
+            } catch (SQLException e) {
+                if (e.getErrorCode() != SQLiteErrorCode.SQLITE_BUSY.code) {
+                    throw e;
+                } else if (System.nanoTime() - start >= LOCK_WAIT.toNanos()) {
+                    throw new SQLException("another program has held its write lock for a minute; others may only read", e);
+                }
+                LockSupport.parkNanos(LOCK_RETRY.toNanos()); // the application has set a short busy_timeout
+            }
+        }
+    }
+
+    // This runs twice per command, so it skips JDBC's result sets, timeouts and generated keys.
+    private static void step(PreparedStatement statement) throws SQLException {
+        ((CoreStatement) statement).pointer.safeRunConsume((driver, pointer) -> {
+            int code = driver.step(pointer);
+            driver.reset(pointer);
+            if (code != Codes.SQLITE_DONE) {
+                driver.throwex(code);
+            }
+        });
     }
 
     // Data was committed without its records, so a resume would apply those commands twice.
     private void forceRebuild() throws SQLException {
-        db.close();
+        close();
         try (Connection other = Sqlite.connect(file)) {
             Sqlite.execute(other, DELETE_RECORDS);
         }
@@ -111,8 +215,9 @@ final class WriteConnection implements SQLiteCommitListener {
         }
     }
 
-    void commit(RecordChanges changes) throws SQLException {
-        requireIntactTransaction();
+    /** Writes records into the batch's transaction. */
+    void stage(RecordChanges changes) throws SQLException {
+        begin();
         if (changes.replacesAll()) {
             Sqlite.execute(db, DELETE_RECORDS);
         }
@@ -126,8 +231,13 @@ final class WriteConnection implements SQLiteCommitListener {
             put.addBatch(); // executeUpdate would also query the generated key
         }
         put.executeBatch();
-        db.commit();
+    }
+
+    void commit(RecordChanges changes) throws SQLException {
+        stage(changes);
+        step(end);
         committed = false;
+        batchThread = null;
     }
 
     @Override
@@ -141,6 +251,6 @@ final class WriteConnection implements SQLiteCommitListener {
     }
 
     void close() throws SQLException {
-        db.close();
+        checked.close();
     }
 }

@@ -1,0 +1,165 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.sqlite.GuardedConnection.Extent;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** A configured connection on which the application's SQL changes replicated data, and is checked for hazards. Not thread-safe. */
+final class CheckedConnection implements AutoCloseable {
+
+    private static final int MAX_CACHED_STATEMENTS = 512;
+    private static final int MAX_CACHED_CHARS = 4096;
+
+    /** A call of the application, and what its random numbers derive from. */
+    record Work<T>(Scope scope, Supplier<ByteBuffer> origin, SqliteStateMachine.Query<T> body) {
+
+        static <T> Work<T> ofCommand(Command command, SqliteStateMachine.Query<T> body) {
+            return new Work<>(Scope.COMMAND, () -> origin('C', command.index(), command.term(), command.data()), body);
+        }
+
+        /** The level is 0 for {@code initialize}. */
+        static Work<Integer> ofLevel(Scope scope, int level, SqliteMigration body) {
+            char kind = scope == Scope.MIGRATION ? 'M' : 'L';
+            return new Work<>(scope, () -> origin(kind, level, 0, new byte[0]), db -> {
+                body.run(db);
+                return level;
+            });
+        }
+
+        private static ByteBuffer origin(char kind, long first, long second, byte[] rest) {
+            ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Long.BYTES + rest.length);
+            return bytes.put((byte) kind).putLong(first).putLong(second).put(rest).flip();
+        }
+    }
+
+    private record Verdict(List<Hazard> hazards, int statements, boolean setsSavepoint) {}
+
+    private final GuardedConnection db;
+    private final Strictness strictness;
+    private final ReplicatedRandom random = new ReplicatedRandom();
+    private final Map<String, Verdict> verdicts = new HashMap<>(); // of commands
+    private final SqlFunctions functions;
+    private SqlRules rules = new SqlRules(Set.of(), false);
+    private boolean wantsAutoVacuum;
+    private boolean holdsSavepoint;
+
+    /** Lets the application configure the connection, which the caller closes if this throws. */
+    CheckedConnection(GuardedConnection db, SqliteCommands commands, Strictness strictness) throws SQLException {
+        this.db = db;
+        this.strictness = strictness;
+        strictness.load(db);
+        db.run(this::admitSetting, connection -> {
+            commands.configure(connection);
+            return 0;
+        });
+        functions = new SqlFunctions(db);
+        rules = new SqlRules(functions.own(), Sqlite.number(db, "PRAGMA foreign_keys") == 1);
+        functions.replaceRandom(random, this::onRandom);
+        if (strictness.isStrict()) {
+            functions.refuseTheRest();
+        }
+    }
+
+    GuardedConnection db() {
+        return db;
+    }
+
+    /** Whether {@code configure} turned {@code auto_vacuum} on, which SQLite defers until the next {@code VACUUM}. */
+    boolean wantsAutoVacuum() {
+        return wantsAutoVacuum;
+    }
+
+    void reviewSchema() throws SQLException {
+        strictness.reviewSchema(db, rules);
+    }
+
+    void becomeStrict(long seed) throws SQLException {
+        if (!strictness.isStrict()) {
+            Strictness.mark(db, seed);
+            strictness.load(db);
+            functions.refuseTheRest();
+            reviewSchema();
+        }
+    }
+
+    <T> T run(Work<T> work) throws SQLException {
+        random.restart(strictness.seed(), work.origin());
+        holdsSavepoint = false;
+        return db.run((sql, extent) -> admit(sql, extent, work.scope()), work.body());
+    }
+
+    /** Releases the savepoints that the last work left, which the next could otherwise roll back to unless a batch ended. */
+    void releaseSavepoints() throws SQLException {
+        if (holdsSavepoint) {
+            db.executeUnguarded("RELEASE balsa_command");
+        }
+    }
+
+    private String admitSetting(String sql, Extent extent) throws SQLException {
+        for (SqlStatement statement : SqlStatement.split(sql)) {
+            if (statement.pragma().equals("auto_vacuum") && statement.hasPragmaValue()) {
+                wantsAutoVacuum = Set.of("FULL", "INCREMENTAL", "1", "2").contains(statement.pragmaValue());
+            }
+        }
+        return admit(sql, extent, Scope.CONFIGURE);
+    }
+
+    private String admit(String sql, Extent extent, Scope scope) throws SQLException {
+        Verdict verdict = scope == Scope.COMMAND ? cachedVerdict(sql) : judge(sql, scope);
+        for (Hazard hazard : verdict.hazards()) {
+            strictness.report(hazard, scope);
+        }
+        if (verdict.statements() > 1 && extent == Extent.FIRST_STATEMENT) {
+            strictness.report(new Hazard("a second statement", Hazard.Reason.IGNORED), scope);
+        }
+        if (scope == Scope.MIGRATION) {
+            Migrations.requireEffect(db, sql);
+        } else if (scope != Scope.CONFIGURE && verdict.setsSavepoint() && !holdsSavepoint) {
+            db.executeUnguarded("SAVEPOINT balsa_command");
+            holdsSavepoint = true;
+        }
+        return sql;
+    }
+
+    private Verdict cachedVerdict(String sql) {
+        if (sql.length() > MAX_CACHED_CHARS) {
+            return judge(sql, Scope.COMMAND);
+        }
+        if (verdicts.size() == MAX_CACHED_STATEMENTS) {
+            verdicts.clear();
+        }
+        return verdicts.computeIfAbsent(sql, text -> judge(text, Scope.COMMAND));
+    }
+
+    private Verdict judge(String sql, Scope scope) {
+        List<SqlStatement> statements = SqlStatement.split(sql);
+        List<Hazard> hazards = new ArrayList<>();
+        boolean setsSavepoint = false;
+        for (SqlStatement statement : statements) {
+            hazards.addAll(rules.check(statement, scope));
+            setsSavepoint |= statement.has(0, "SAVEPOINT");
+        }
+        return new Verdict(hazards, statements.size(), setsSavepoint);
+    }
+
+    private void onRandom() {
+        if (!strictness.isStrict()) {
+            strictness.warn("random() and randomblob() derive from the command, so they are not secret. Nodes of an earlier"
+                    + " release draw other values; if the cluster ever had one, compare the replicas with 'balsa verify'");
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        try (functions) {
+            db.close();
+        }
+    }
+}

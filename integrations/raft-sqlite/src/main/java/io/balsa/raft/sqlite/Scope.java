@@ -1,0 +1,10 @@
+package io.balsa.raft.sqlite;
+
+/** The kind of application code that runs on a connection whose writes are replicated. */
+enum Scope {
+    CONFIGURE,
+    /** {@code initialize} and {@code levelChanged}. */
+    SCHEMA,
+    COMMAND,
+    MIGRATION
+}

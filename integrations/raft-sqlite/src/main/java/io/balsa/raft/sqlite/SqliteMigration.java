@@ -1,0 +1,21 @@
+package io.balsa.raft.sqlite;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * A change that needs the database to itself, such as a table rebuild or {@code VACUUM}; see {@link SqliteCommands#migrations}.
+ */
+@FunctionalInterface
+public interface SqliteMigration {
+
+    /**
+     * Changes the database, on a configured connection in auto-commit mode. It may begin and end transactions, set pragmas such
+     * as {@code foreign_keys}, and use temporary tables; settings end with the migration. A transaction that is left open is
+     * committed. It must be deterministic, like a command.
+     *
+     * <p>An exception stops the node. After that, or after a crash, the node rebuilds the database from its snapshot and log and
+     * runs the migration again from the start, so it need not be atomic or repeatable.
+     */
+    void run(Connection db) throws SQLException;
+}

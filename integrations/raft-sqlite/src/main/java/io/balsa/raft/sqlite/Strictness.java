@@ -1,0 +1,130 @@
+package io.balsa.raft.sqlite;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a {@link Hazard} is refused or only logged. A database is strict if it has the table {@code balsa_strict}, which
+ * every replica creates at the same log position and which snapshots carry (ADR 90). Not thread-safe.
+ */
+final class Strictness {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft.sqlite");
+    private static final int VERSION = 1;
+    private static final int MAX_WARNINGS = 100;
+
+    private final Path file;
+    private final Set<String> warned = new HashSet<>();
+    private boolean strict;
+    private long seed;
+    private Optional<Hazard> foundInSetup = Optional.empty();
+
+    Strictness(Path file) {
+        this.file = file;
+    }
+
+    /** Makes a database strict, unless it is. */
+    static void mark(Connection db, long seed) throws SQLException {
+        if (!isMarked(db)) {
+            Sqlite.execute(db, "CREATE TABLE balsa_strict (version INTEGER NOT NULL, seed INTEGER NOT NULL)");
+            Sqlite.execute(db, "INSERT INTO balsa_strict VALUES (" + VERSION + ", " + seed + ")");
+        }
+    }
+
+    /** Throws if a strict database cannot have this schema, given the settings of the connection. */
+    static void checkSchema(Connection db) throws SQLException {
+        for (Hazard hazard : hazardsInSchema(db, new SqlRules(Set.of(), Sqlite.number(db, "PRAGMA foreign_keys") == 1))) {
+            if (hazard.reason() == Hazard.Reason.DEFERRED) {
+                throw refusal(hazard);
+            }
+        }
+    }
+
+    static SQLException refusal(Hazard hazard) {
+        return new SQLException("refused: " + hazard);
+    }
+
+    private static boolean isMarked(Connection db) throws SQLException {
+        return Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema WHERE name = 'balsa_strict'");
+    }
+
+    private static List<Hazard> hazardsInSchema(Connection db, SqlRules rules) throws SQLException {
+        List<Hazard> hazards = new ArrayList<>();
+        String select = "SELECT type, name, sql FROM sqlite_schema"
+                + " WHERE sql NOT NULL AND name NOT IN ('balsa_records', 'balsa_strict')";
+        try (Statement statement = db.createStatement();
+                ResultSet rows = statement.executeQuery(select)) {
+            while (rows.next()) {
+                String place = " in " + rows.getString(1) + " " + rows.getString(2);
+                for (SqlStatement sql : SqlStatement.split(rows.getString(3))) {
+                    rules.check(sql, Scope.SCHEMA)
+                            .forEach(hazard -> hazards.add(new Hazard(hazard.name() + place, hazard.reason())));
+                }
+            }
+        }
+        return hazards;
+    }
+
+    /** Adopts the mode that the database holds. */
+    void load(Connection db) throws SQLException {
+        strict = isMarked(db);
+        seed = strict ? Sqlite.number(db, "SELECT seed FROM balsa_strict") : 0;
+        if (strict && Sqlite.number(db, "SELECT version FROM balsa_strict") != VERSION) {
+            throw new SQLException("a later release wrote its table balsa_strict; upgrade this node");
+        }
+    }
+
+    boolean isStrict() {
+        return strict;
+    }
+
+    long seed() {
+        return seed;
+    }
+
+    void report(Hazard hazard, Scope scope) throws SQLException {
+        if (strict) {
+            throw refusal(hazard);
+        }
+        if (scope != Scope.COMMAND && foundInSetup.isEmpty()) {
+            foundInSetup = Optional.of(hazard);
+        }
+        warn(hazard + ". A strict database would refuse it");
+    }
+
+    /** Logs what the schema could do when a statement uses it. */
+    void reviewSchema(Connection db, SqlRules rules) throws SQLException {
+        if (strict) {
+            checkSchema(db);
+        }
+        for (Hazard hazard : hazardsInSchema(db, rules)) {
+            warn(hazard + (strict ? ". A command that uses it will fail" : ". Replicas can differ if a command uses it"));
+        }
+    }
+
+    /** The first hazard outside a command since the data was replaced. It ran before the log could tell that the database is new. */
+    Optional<Hazard> foundInSetup() {
+        return foundInSetup;
+    }
+
+    void forgetSetup() {
+        foundInSetup = Optional.empty();
+    }
+
+    /** Logs a problem once. */
+    void warn(String problem) {
+        if (warned.size() < MAX_WARNINGS && warned.add(problem)) {
+            LOG.warn("SQLite database {}: {}", file, problem);
+        }
+    }
+}
