@@ -148,6 +148,10 @@ final class Tuning implements AutoCloseable {
             reset.add("setAllowMmapWrites");
             database.setAllowMmapWrites(false);
         }
+        if (database.persistStatsToDisk()) { // adds a column family, and fails to open while compaction lags
+            reset.add("setPersistStatsToDisk");
+            database.setPersistStatsToDisk(false);
+        }
         return reset;
     }
 

@@ -1,0 +1,181 @@
+package io.balsa.raft.rocksdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.BuiltinComparator;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
+import org.rocksdb.OptionsUtil;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WALRecoveryMode;
+
+/** Another application's database, opened read-only with the options that it recorded. Not thread-safe. */
+final class ForeignDatabase implements AutoCloseable {
+
+    private static final int MAX_OPEN_FILES = 256;
+
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    private final Path directory;
+    private final DBOptions options = new DBOptions();
+    private final ReadOptions reads = new ReadOptions().setFillCache(false).setTotalOrderSeek(true);
+    private final List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+    private final List<ColumnFamilyHandle> families = new ArrayList<>();
+    private @Nullable FileChannel lock;
+    private @Nullable RocksDB db;
+
+    ForeignDatabase(Path directory) {
+        this.directory = directory;
+    }
+
+    /** The files that a write would change. */
+    static List<Path> files(Path directory) throws IOException {
+        if (!Files.isRegularFile(directory.resolve("CURRENT"))) {
+            throw new IOException("it is not the directory of a RocksDB database, which has a file named CURRENT");
+        }
+        return list(directory, "CURRENT|MANIFEST-\\d+|\\d+\\.(sst|ldb|blob|log)");
+    }
+
+    private static List<Path> list(Path directory, String names) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> String.valueOf(file.getFileName()).matches(names))
+                    .toList();
+        }
+    }
+
+    /** Opens it, unless {@link #entries} would miss or misread data. */
+    void open() throws IOException, RocksDBException {
+        lockOutWriters();
+        loadOptions();
+        options.setWalDir(logDirectory().toString())
+                .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setParanoidChecks(true)
+                .setBestEffortsRecovery(false)
+                .setOpenFilesAsync(false)
+                // The default would drop everything after a corrupt record without an error.
+                .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+        // RocksDB then names any other order in its error.
+        descriptors.get(0).getOptions().setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
+        db = RocksDB.openReadOnly(options, directory.toString(), descriptors, families);
+        requireOneFamily();
+    }
+
+    private void lockOutWriters() throws IOException {
+        Path file = directory.resolve("LOCK");
+        if (Files.exists(file)) {
+            lock = FileChannel.open(file);
+            try {
+                if (lock.tryLock(0, Long.MAX_VALUE, true) == null) {
+                    throw new IOException("another process has it open; stop that process, or import a checkpoint");
+                }
+            } catch (OverlappingFileLockException e) {
+                throw new IOException("another import in this process is reading it", e);
+            }
+        }
+    }
+
+    private void loadOptions() throws IOException, RocksDBException {
+        if (list(directory, "OPTIONS-\\d+").isEmpty()) {
+            throw new IOException("it has no OPTIONS file; open it once with RocksDB, which writes one");
+        }
+        Path file = directory.resolve(OptionsUtil.getLatestOptionsFileName(directory.toString(), Env.getDefault()));
+        String recorded = Files.readString(file, ISO_8859_1);
+        if (recorded.lines().anyMatch(line -> line.matches("\\[TableOptions/(?!BlockBasedTable ).*"))) {
+            throw new IOException("it has plain or cuckoo tables; copy its keys into a database with block-based tables");
+        }
+        if (recorded.contains("TtlCompactionFilter")) {
+            throw new IOException("it is a TtlDB, whose values end with an expiry time that replicas cannot honour");
+        }
+        try (ConfigOptions lenient = new ConfigOptions().setIgnoreUnknownOptions(true)) {
+            OptionsUtil.loadOptionsFromFile(lenient, file.toString(), options, descriptors);
+        }
+    }
+
+    /** A copied or moved database still names its old directory for the write-ahead log. */
+    private Path logDirectory() throws IOException {
+        Path recorded = options.walDir().isEmpty() ? directory : Path.of(options.walDir());
+        boolean elsewhere = hasLogs(recorded) && !Files.isSameFile(recorded, directory);
+        if (elsewhere && hasLogs(directory)) {
+            throw new IOException("both it and its wal_dir, " + recorded
+                    + ", hold write-ahead logs; import it where only its own are visible");
+        }
+        if (!hasLogs(directory) && !Files.isDirectory(recorded)) {
+            throw new IOException("its write-ahead log is in " + recorded + ", which does not exist");
+        }
+        return elsewhere ? recorded : directory;
+    }
+
+    private static boolean hasLogs(Path directory) throws IOException {
+        return Files.isDirectory(directory) && !list(directory, "\\d+\\.log").isEmpty();
+    }
+
+    private void requireOneFamily() throws IOException, RocksDBException {
+        List<String> others = new ArrayList<>();
+        for (ColumnFamilyHandle family : families.subList(1, families.size())) {
+            try (RocksIterator keys = db().newIterator(family, reads)) {
+                keys.seekToFirst();
+                keys.status();
+                if (keys.isValid()) {
+                    others.add(new String(family.getName(), UTF_8));
+                }
+            }
+        }
+        if (others.contains("balsa_records")) {
+            throw new IOException("it belongs to a Balsa node; take a backup of its cluster instead");
+        }
+        if (!others.isEmpty()) {
+            throw new IOException("the adapter has one column family, but " + others
+                    + " also hold keys; move those into the default family, for example under a prefix");
+        }
+    }
+
+    long estimatedKeys() throws RocksDBException {
+        return db().getLongProperty("rocksdb.estimate-num-keys");
+    }
+
+    /** An iterator at the first entry, which the caller closes. */
+    RocksIterator entries() throws RocksDBException {
+        RocksIterator entries = db().newIterator(reads);
+        entries.seekToFirst();
+        return entries;
+    }
+
+    private RocksDB db() throws RocksDBException {
+        if (db == null) {
+            throw new RocksDBException("the source is not open");
+        }
+        return db;
+    }
+
+    @Override
+    public void close() throws IOException {
+        families.forEach(ColumnFamilyHandle::close);
+        if (db != null) {
+            db.close();
+        }
+        descriptors.forEach(descriptor -> descriptor.getOptions().close());
+        reads.close();
+        options.close();
+        if (lock != null) {
+            lock.close();
+        }
+    }
+}
