@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.core.Codes;
 import org.sqlite.core.CoreResultSet;
 import org.sqlite.core.CoreStatement;
 import org.sqlite.core.DB;
@@ -37,6 +38,7 @@ final class GuardedConnection extends JDBC4Connection {
 
     private final List<Cursor> cursors = new ArrayList<>();
     private @Nullable Guard guard; // null for the adapter's own SQL
+    private @Nullable CoreStatement selectRowId;
 
     /** Takes a URI, because the driver would take a question mark in a plain path for the start of options. */
     GuardedConnection(String uri, SQLiteConfig config) throws SQLException {
@@ -67,6 +69,21 @@ final class GuardedConnection extends JDBC4Connection {
                 cursor.close();
             }
         }
+    }
+
+    private long lastRowId() throws SQLException {
+        if (selectRowId == null) {
+            selectRowId = new JDBC4PreparedStatement(this, "SELECT last_insert_rowid()");
+        }
+        return selectRowId.pointer.safeRunLong((driver, pointer) -> {
+            int code = driver.step(pointer);
+            long rowId = driver.column_long(pointer, 0);
+            driver.reset(pointer);
+            if (code != Codes.SQLITE_ROW) {
+                driver.throwex(code);
+            }
+            return rowId;
+        });
     }
 
     private String admit(String sql, Extent extent) throws SQLException {
@@ -199,9 +216,24 @@ final class GuardedConnection extends JDBC4Connection {
     private final class Prepared extends JDBC4PreparedStatement {
 
         private final Cursor cursor = new Cursor(this, rs);
+        private final GeneratedKey key = new GeneratedKey(GuardedConnection.this);
 
         Prepared(String text) throws SQLException {
             super(GuardedConnection.this, text);
+        }
+
+        @Override
+        public void updateGeneratedKeys() throws SQLException {
+            if (getConnectionConfig().isGetGeneratedKeys() && GeneratedKey.isInsert(sql)) {
+                key.set(lastRowId());
+            } else {
+                super.updateGeneratedKeys();
+            }
+        }
+
+        @Override
+        public ResultSet getGeneratedKeys() throws SQLException {
+            return key.isSet() ? key.rows() : super.getGeneratedKeys();
         }
 
         @Override
@@ -230,6 +262,7 @@ final class GuardedConnection extends JDBC4Connection {
 
         @Override
         public void close() throws SQLException {
+            key.closeRows();
             cursor.forget();
             super.close();
         }
