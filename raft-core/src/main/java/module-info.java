@@ -29,7 +29,8 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime.request to
             io.balsa.raft.remote;
     exports io.balsa.raft.runtime.state to
-            io.balsa.raft.jackson;
+            io.balsa.raft.jackson,
+            io.balsa.raft.sqlite;
     exports io.balsa.raft.session to
             io.balsa.raft.testkit;
     exports io.balsa.raft.divergence to
