@@ -4,6 +4,7 @@ module io.balsa.raft.jackson {
     requires static org.jspecify;
     requires transitive io.balsa.raft;
     requires transitive tools.jackson.databind;
+    requires org.slf4j;
 
     exports io.balsa.raft.jackson;
 }

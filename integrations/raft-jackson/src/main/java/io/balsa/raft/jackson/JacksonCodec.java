@@ -1,27 +1,23 @@
 package io.balsa.raft.jackson;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
+import io.balsa.raft.jackson.RoundTrip.Likeness;
+import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.lang.reflect.Type;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.AnnotationIntrospector;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -34,52 +30,48 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Records are mapped by their components and other classes by their fields. Both directions throw
  * {@link IllegalArgumentException} on failure. In a named module, open the types' package to {@code tools.jackson.databind}.
  *
+ * <p>The codecs of commands, queries and state decode what they encode, and refuse a value that would come back changed. The
+ * check is skipped while a command is applied, where an exception would stop every node.
+ *
+ * <p>While a command is applied below library level 3, every codec writes what earlier releases wrote. Those bytes depend on
+ * the JDK for some floating-point numbers, include empty optional components, and do not preserve records as map keys.
+ *
  * @param <T> the type of the values
  */
 public final class JacksonCodec<T> implements Codec<T> {
 
-    /** Any string in a command can become a map key in the state, and the snapshot must still be readable. */
-    private static final JsonFactory UNLIMITED = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNameLength(Integer.MAX_VALUE)
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .maxNumberLength(Integer.MAX_VALUE)
-                    .build())
-            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-            .build();
+    private static final Logger LOG = LoggerFactory.getLogger(JacksonCodec.class);
 
-    private static final JsonMapper VALUES = mapperBuilder().build();
-    private static final JsonMapper REQUESTS = builderOn(new JsonFactory())
-            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .build();
-    private static final JsonMapper QUERY_RESULTS = mapperBuilder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
-    static final JsonMapper RESULTS = QUERY_RESULTS
-            .rebuild()
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            .annotationIntrospector(AnnotationIntrospector.pair(new SealedTypes(), new SortedSets()))
-            .build();
+    /** The library level from which commands see the bytes of {@link Mappers#current}. */
+    private static final int CURRENT_LEVEL = 3;
 
     private static final Pattern ESCAPED_BACKSLASH_OR_SURROGATE =
             Pattern.compile("\\\\(?:\\\\|u(D[89A-F][0-9A-F]{2}))");
 
     private final String typeName;
+    private final ObjectMapper mapper;
     private final ObjectReader reader;
     private final ObjectWriter writer;
+    private final ObjectWriter originalWriter;
+    private final @Nullable Likeness required;
+    private final AtomicBoolean warned = new AtomicBoolean();
 
-    private JacksonCodec(ObjectMapper mapper, Type type) {
+    private JacksonCodec(Mappers mappers, Type type, @Nullable Likeness required) {
+        mapper = mappers.current();
         JavaType resolved = mapper.constructType(type);
         typeName = resolved.getRawClass().getSimpleName();
         reader = mapper.readerFor(resolved);
         writer = mapper.writerFor(resolved);
+        originalWriter = mappers.original().writerFor(resolved);
+        this.required = required;
     }
 
     /**
      * The codecs of a service.
      *
      * <p>Commands and queries are strict: an unknown, missing or null record component is an error. Declare an optional
-     * component, or one added in a later release, as {@link Optional}.
+     * component, or one added in a later release, as {@link Optional}. An empty one is not written, so leave it empty until
+     * every node knows it.
      *
      * <p>Results may be null, and clients ignore their unknown properties. Maps and sets in a command's result are written
      * in sorted order, because nodes compare those bytes.
@@ -87,67 +79,123 @@ public final class JacksonCodec<T> implements Codec<T> {
     public static <C, R, Q, A> Protocol<C, R, Q, A> protocol(
             Class<C> commands, Class<R> results, Class<Q> queries, Class<A> queryResults) {
         return new Protocol<>(
-                of(REQUESTS, commands), of(RESULTS, results), of(REQUESTS, queries), of(QUERY_RESULTS, queryResults));
+                new JacksonCodec<>(Mappers.REQUESTS, commands, Likeness.MESSAGE),
+                new JacksonCodec<>(Mappers.RESULTS, results, null),
+                new JacksonCodec<>(Mappers.REQUESTS, queries, Likeness.MESSAGE),
+                new JacksonCodec<>(Mappers.QUERY_RESULTS, queryResults, null));
     }
 
     /** A codec for trusted values, such as the state. It allows nulls, keeps the order of maps and has no size limits. */
     public static <T> Codec<T> of(Class<T> type) {
-        return of(VALUES, type);
+        return new JacksonCodec<>(Mappers.VALUES, type, Likeness.STATE);
     }
 
     /** Like {@link #of(Class)}, for a generic type. */
     public static <T> Codec<T> of(TypeReference<T> type) {
-        return of(VALUES, type);
+        return new JacksonCodec<>(Mappers.VALUES, type.getType(), Likeness.STATE);
     }
 
-    /** A codec that uses this JSON mapper as it is; see {@link #mapperBuilder}. */
+    /**
+     * A codec on this JSON mapper. With one from {@link #mapperBuilder}, it behaves like {@link #of(Class)}. Any other mapper is
+     * used as it is, and its values are not checked.
+     */
     public static <T> Codec<T> of(ObjectMapper mapper, Class<T> type) {
-        return new JacksonCodec<>(mapper, type);
+        return on(mapper, type);
     }
 
     /** Like {@link #of(ObjectMapper, Class)}, for a generic type. */
     public static <T> Codec<T> of(ObjectMapper mapper, TypeReference<T> type) {
-        return new JacksonCodec<>(mapper, type.getType());
+        return on(mapper, type.getType());
+    }
+
+    private static <T> Codec<T> on(ObjectMapper mapper, Type type) {
+        return Mappers.isOurs(mapper)
+                ? new JacksonCodec<>(Mappers.basedOn(mapper), type, Likeness.STATE)
+                : new JacksonCodec<>(new Mappers(mapper, mapper), type, null);
     }
 
     /** The settings of {@link #of(Class)}, to which you can add modules. */
     public static JsonMapper.Builder mapperBuilder() {
-        return builderOn(UNLIMITED);
-    }
-
-    private static JsonMapper.Builder builderOn(JsonFactory factory) {
-        return JsonMapper.builder(factory)
-                .annotationIntrospector(new SealedTypes())
-                // By getters, a private field would be left out and a derived value could not be read back.
-                .changeDefaultVisibility(visible -> visible.withVisibility(PropertyAccessor.FIELD, Visibility.ANY)
-                        .withVisibility(PropertyAccessor.GETTER, Visibility.NONE)
-                        .withVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-                        .withVisibility(PropertyAccessor.SETTER, Visibility.NONE))
-                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-                .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
-                // A restored node must hold the same values as the others: time zones and unpaired surrogates included.
-                .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-                .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
+        return Mappers.builder();
     }
 
     @Override
     public byte[] encode(T value) {
-        try {
-            return writer.writeValueAsBytes(value);
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("cannot encode " + typeName + ": " + e.getOriginalMessage(), e);
+        int level = ApplyScope.libraryLevel();
+        if (level != ApplyScope.OUTSIDE) {
+            return write(level < CURRENT_LEVEL ? originalWriter : writer, value);
         }
+        byte[] bytes = write(writer, value);
+        if (required == null || value == null) {
+            return bytes;
+        }
+        T copy;
+        try {
+            copy = read(bytes);
+        } catch (JacksonException e) {
+            if (required == Likeness.MESSAGE) {
+                return bytes; // the node refuses it, and callers expect that failure from the future
+            }
+            throw new IllegalArgumentException(
+                    "cannot encode " + typeName + ": it could not be decoded again: " + e.getOriginalMessage(), e);
+        }
+        requireAlike(value, copy, required, "cannot encode ", this::warnOnce);
+        return bytes;
     }
 
     @Override
     public T decode(byte[] bytes) {
         try {
-            return reader.readValue(unescapeSurrogates(Codec.utf8().decode(bytes)));
+            return read(bytes);
         } catch (JacksonException e) {
             throw new IllegalArgumentException("cannot decode " + typeName + ": " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /**
+     * Also refuses a command that a snapshot might not give back: one with {@code 1e999} in an untyped document, for example, or
+     * with records nested more than 128 levels deep.
+     */
+    @Override
+    public T validate(byte[] bytes) {
+        T command = decode(bytes);
+        if (required != null && command != null) {
+            requireAlike(command, decode(write(writer, command)), Likeness.STORABLE, "cannot store ", warning -> {});
+        }
+        return command;
+    }
+
+    private void requireAlike(T value, T copy, Likeness likeness, String failure, Consumer<String> warnings) {
+        Optional<String> difference;
+        try {
+            difference = RoundTrip.difference(mapper, value, copy, likeness, warnings);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(failure + typeName + ": " + e.getOriginalMessage(), e);
+        }
+        if (difference.isPresent()) {
+            throw new IllegalArgumentException(failure + typeName + ": " + difference.get());
+        }
+    }
+
+    private void warnOnce(String warning) {
+        if (!warned.getAndSet(true)) {
+            LOG.warn("A restored {} would differ from the original: {}", typeName, warning);
+        }
+    }
+
+    private byte[] write(ObjectWriter chosen, T value) {
+        try {
+            return chosen.writeValueAsBytes(value);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("cannot encode " + typeName + ": " + e.getOriginalMessage(), e);
+        }
+    }
+
+    private T read(byte[] bytes) {
+        try {
+            return reader.readValue(unescapeSurrogates(Codec.utf8().decode(bytes)));
+        } catch (StackOverflowError e) {
+            throw new IllegalArgumentException("cannot decode " + typeName + ": its objects are nested too deeply", e);
         }
     }
 

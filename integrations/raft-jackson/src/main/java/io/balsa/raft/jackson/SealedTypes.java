@@ -29,7 +29,7 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
     }
 
     /** Enums with constant bodies are sealed too, and which JDK classes are depends on the JDK's version. */
-    private static boolean isHierarchy(Class<?> type) {
+    static boolean isHierarchy(Class<?> type) {
         return type.isSealed() && !type.isEnum() && !type.getName().startsWith("java.");
     }
 

@@ -1,13 +1,16 @@
 package io.balsa.raft.jackson;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -20,13 +23,27 @@ final class SortedSets extends NopAnnotationIntrospector {
 
     private static final long serialVersionUID = 1L;
 
+    private final transient Supplier<ObjectMapper> mapper;
+
+    /** @param mapper the mapper that uses this introspector */
+    SortedSets(Supplier<ObjectMapper> mapper) {
+        this.mapper = mapper;
+    }
+
+    static List<Object> byText(Collection<?> elements, Function<Object, String> textOf) {
+        SortedMap<String, List<Object>> byText = new TreeMap<>();
+        elements.forEach(element -> byText.computeIfAbsent(textOf.apply(element), text -> new ArrayList<>())
+                .add(element));
+        return byText.values().stream().flatMap(List::stream).toList();
+    }
+
     @Override
     public @Nullable Object findSerializationConverter(MapperConfig<?> config, Annotated annotated) {
         boolean isSet = annotated instanceof AnnotatedClass && Set.class.isAssignableFrom(annotated.getRawType());
         return isSet ? new ToSortedList(annotated.getType().getContentType()) : null;
     }
 
-    private static final class ToSortedList extends StdConverter<Set<?>, List<?>> {
+    private final class ToSortedList extends StdConverter<Set<?>, List<?>> {
 
         private final JavaType elementType;
 
@@ -36,11 +53,7 @@ final class SortedSets extends NopAnnotationIntrospector {
 
         @Override
         public List<?> convert(Set<?> set) {
-            ObjectWriter writer = JacksonCodec.RESULTS.writerFor(elementType);
-            SortedMap<String, List<Object>> byJson = new TreeMap<>();
-            set.forEach(element -> byJson.computeIfAbsent(writer.writeValueAsString(element), json -> new ArrayList<>())
-                    .add(element));
-            return byJson.values().stream().flatMap(List::stream).toList();
+            return byText(set, mapper.get().writerFor(elementType)::writeValueAsString);
         }
 
         @Override

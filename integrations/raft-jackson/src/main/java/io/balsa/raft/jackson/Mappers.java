@@ -1,0 +1,138 @@
+package io.balsa.raft.jackson;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+
+/**
+ * The two mappers of one kind of value. Both read the same, and a reader must never change the meaning of bytes that it once
+ * accepted, because logs are replayed.
+ *
+ * @param original writes the bytes of library levels 1 and 2, which must never change
+ * @param current writes the bytes of later levels
+ */
+record Mappers(ObjectMapper original, ObjectMapper current) {
+
+    static {
+        requireAnnotations();
+    }
+
+    /** Twice that of a request, because the state and the results wrap what commands contain. */
+    private static final int MAX_DEPTH = 2 * StreamReadConstraints.DEFAULT_MAX_DEPTH;
+
+    /** Jackson shares its table of names between parsers, so whether it overflows would depend on earlier input. */
+    private static final JsonFactory LIMITED = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .build();
+
+    /** Any string in a command can become a map key in the state, and the snapshot must still be readable. */
+    private static final JsonFactory UNLIMITED = LIMITED.rebuild()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .maxNestingDepth(MAX_DEPTH)
+                    .build())
+            .streamWriteConstraints(
+                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .build();
+
+    static final Mappers VALUES = basedOn(builder().build());
+
+    static final Mappers REQUESTS = basedOn(builderOn(LIMITED)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .build());
+
+    static final Mappers RESULTS = commandResults();
+
+    /** Clients ignore unknown properties, so empty ones need not be left out. */
+    static final Mappers QUERY_RESULTS = new Mappers(
+            resultsBuilder().build(), withStableText(resultsBuilder().build()));
+
+    private static void requireAnnotations() {
+        try {
+            Class.forName("com.fasterxml.jackson.annotation.JsonSerializeAs");
+        } catch (ClassNotFoundException e) {
+            throw new LinkageError(
+                    "Jackson 3 needs com.fasterxml.jackson.core:jackson-annotations 2.21 or later, but the application"
+                            + " pins an older one; raise it, which Jackson 2 allows",
+                    e);
+        }
+    }
+
+    /** Whether this mapper started from {@link #builder}. */
+    static boolean isOurs(ObjectMapper mapper) {
+        return mapper.serializationConfig().getAnnotationIntrospector().allIntrospectors().stream()
+                .anyMatch(SealedTypes.class::isInstance);
+    }
+
+    static Mappers basedOn(ObjectMapper original) {
+        return new Mappers(original, withIntrospector(withStableText(original), new EmptyOptionals()));
+    }
+
+    private static Mappers commandResults() {
+        Mappers unsorted = basedOn(resultsBuilder()
+                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .build());
+        ObjectMapper sortingMaps = withIntrospector(unsorted.current, new SortedMaps());
+        return new Mappers(
+                withIntrospector(unsorted.original, new SortedSets(() -> Mappers.RESULTS.original)),
+                withIntrospector(sortingMaps, new SortedSets(() -> Mappers.RESULTS.current)));
+    }
+
+    /** Jackson's own writer prints the shortest digits of a number, as the JDK does only from version 19. */
+    private static ObjectMapper withStableText(ObjectMapper mapper) {
+        return mapper.rebuild()
+                .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                .addModule(new SimpleModule(KeyWriters.class.getName()).setSerializerModifier(new KeyWriters()))
+                .build();
+    }
+
+    /** The mapper's own introspectors take precedence, so explicit annotations do too. */
+    private static ObjectMapper withIntrospector(ObjectMapper mapper, AnnotationIntrospector added) {
+        AnnotationIntrospector own = mapper.serializationConfig().getAnnotationIntrospector();
+        return mapper.rebuild()
+                .annotationIntrospector(AnnotationIntrospector.pair(own, added))
+                .build();
+    }
+
+    private static JsonMapper.Builder resultsBuilder() {
+        return builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    }
+
+    static JsonMapper.Builder builder() {
+        return builderOn(UNLIMITED);
+    }
+
+    private static JsonMapper.Builder builderOn(JsonFactory factory) {
+        return JsonMapper.builder(factory)
+                .annotationIntrospector(new SealedTypes())
+                .addModule(new KeyReaders())
+                // By getters, a private field would be left out and a derived value could not be read back.
+                .changeDefaultVisibility(visible -> visible.withVisibility(PropertyAccessor.FIELD, Visibility.ANY)
+                        .withVisibility(PropertyAccessor.GETTER, Visibility.NONE)
+                        .withVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+                        .withVisibility(PropertyAccessor.SETTER, Visibility.NONE))
+                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
+                // A restored node must hold the same values as the others: time zones and unpaired surrogates included.
+                .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
+    }
+}

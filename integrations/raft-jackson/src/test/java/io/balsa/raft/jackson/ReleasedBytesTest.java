@@ -1,0 +1,93 @@
+package io.balsa.raft.jackson;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.jackson.UserTypes.Name;
+import io.balsa.raft.jackson.UserTypes.Sample;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pins what commands see below library level 3 to the bytes of release aa17bb19. */
+final class ReleasedBytesTest {
+
+    /** Computed with that release's jars, in the order of {@link #codecs}. They differ because the JDKs' numbers do. */
+    private static final List<Long> ON_JDK_17 = List.of(1999724945L, 419304778L, 1999724945L, 1999724945L, 1999724945L, 1999724945L);
+
+    private static final List<Long> FROM_JDK_19 = List.of(333717540L, 831820467L, 333717540L, 333717540L, 333717540L, 333717540L);
+
+    record Receipt(Map<Name, Long> balances, Optional<String> memo) {}
+
+    private static final Receipt RECEIPT = new Receipt(Map.of(new Name("ann"), 5L), Optional.empty());
+    private static final Protocol<Receipt, Receipt, Receipt, Receipt> RECEIPTS =
+            JacksonCodec.protocol(Receipt.class, Receipt.class, Receipt.class, Receipt.class);
+
+    @AfterEach
+    void leave() {
+        ApplyScope.leave();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void everyFactoryWritesTheReleasedBytes(int level) {
+        ApplyScope.enter(level);
+
+        List<Long> checksums = codecs().stream().map(ReleasedBytesTest::checksum).toList();
+
+        assertThat(checksums).isEqualTo(Runtime.version().feature() < 19 ? ON_JDK_17 : FROM_JDK_19);
+    }
+
+    @Test
+    void aResultChangesAtLevel3() {
+        ApplyScope.enter(2);
+        byte[] before = RECEIPTS.results().encode(RECEIPT);
+        ApplyScope.enter(3);
+        byte[] after = RECEIPTS.results().encode(RECEIPT);
+
+        assertThat(before).asString(UTF_8).isEqualTo("{\"balances\":{\"Name[text=ann]\":5},\"memo\":null}");
+        assertThat(after).asString(UTF_8).isEqualTo("{\"balances\":{\"ann\":5}}");
+    }
+
+    @Test
+    void aLoggedCommandKeepsItsMeaningEvenIfThatWasWrong() {
+        byte[] logged = "{\"balances\":{\"Name[text=ann]\":5},\"memo\":null}".getBytes(UTF_8);
+
+        assertThat(RECEIPTS.commands().decode(logged))
+                .isEqualTo(new Receipt(Map.of(new Name("Name[text=ann]"), 5L), Optional.empty()));
+    }
+
+    @Test
+    void aLossyValueDoesNotStopACommand() {
+        ApplyScope.enter(3);
+
+        assertThat(JacksonCodec.of(Object.class).encode(5L)).asString(UTF_8).isEqualTo("5");
+    }
+
+    private static List<Codec<Sample>> codecs() {
+        var protocol = JacksonCodec.protocol(Sample.class, Sample.class, Sample.class, Sample.class);
+        return List.of(
+                protocol.commands(),
+                protocol.results(),
+                protocol.queries(),
+                protocol.queryResults(),
+                JacksonCodec.of(Sample.class),
+                JacksonCodec.of(JacksonCodec.mapperBuilder().build(), Sample.class));
+    }
+
+    private static long checksum(Codec<Sample> codec) {
+        CRC32 checksum = new CRC32();
+        for (int seed = 0; seed < 200; seed++) {
+            checksum.update(codec.encode(new UserTypes(seed, seed).next(Sample.class)));
+        }
+        return checksum.getValue();
+    }
+}
