@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Order(1)
 @DisplayName("What once failed does not fail any more:")
@@ -51,6 +54,17 @@ class RegressionsTest {
                                     .isEmpty()))
                     .toList();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"voter", "learner"})
+    @DisplayName("the scenarios of a failed snapshot sync still bring it about")
+    void snapshotSyncStillFails(String role) throws IOException {
+        String text = Files.readString(resource("scenarios/" + role + "-fails-to-sync-snapshot.scenario"));
+
+        ClusterRun.Result result = ScenarioText.read(text).run(RegisterWorkload::new, Optional.empty());
+
+        assertThat(result.coverage().of(Counter.RECEPTION_SYNC_FAILURES)).isPositive();
     }
 
     private static Path resource(String name) {
