@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -47,6 +48,7 @@ final class ImportedCopy extends ProgressHandler {
             requireIntact(db);
             advanceTo(50);
             Sqlite.execute(db, WriteConnection.CREATE_RECORDS);
+            Strictness.mark(db, new SecureRandom().nextLong());
             repage(db, repaged);
         } catch (SQLException e) {
             rethrowCancellation();
@@ -55,6 +57,8 @@ final class ImportedCopy extends ProgressHandler {
         if (Files.exists(repaged)) {
             Files.move(repaged, file, StandardCopyOption.REPLACE_EXISTING);
         }
+        // What a node would refuse or warn about when it opens the file is reported now.
+        WriteConnection.open(file, commands, new Strictness(file)).close();
         advanceTo(100);
     }
 

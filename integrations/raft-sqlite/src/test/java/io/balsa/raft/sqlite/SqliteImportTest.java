@@ -3,6 +3,7 @@ package io.balsa.raft.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.Command;
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.imports.DatabaseImport;
@@ -93,6 +94,33 @@ final class SqliteImportTest {
                 "UPDATE sqlite_schema SET sql = replace(replace(sql, 'rtree', 'other'), 'rtrim', 'other')");
 
         assertRefused(reason);
+    }
+
+    @Test
+    void theImportedDatabaseIsStrict() throws Exception {
+        create("CREATE TABLE notes (text, written DEFAULT CURRENT_TIMESTAMP)");
+
+        assertThat(imported("SELECT count(*) FROM balsa_strict")).containsExactly("1");
+    }
+
+    @Test
+    void refusesWhatAStrictDatabaseCannotOpen() throws Exception {
+        create("CREATE TABLE notes (id INTEGER PRIMARY KEY, parent REFERENCES notes DEFERRABLE INITIALLY DEFERRED)");
+        SqliteCommands withForeignKeys = new SqliteCommands() {
+            @Override
+            public void configure(Connection db) throws SQLException {
+                execute(db, "PRAGMA foreign_keys = ON");
+            }
+
+            @Override
+            public byte[] apply(Connection db, Command command) {
+                return new byte[0];
+            }
+        };
+
+        assertThatThrownBy(() -> SqliteImport.of(source, withForeignKeys).writeBackup("shop", backup))
+                .hasMessageContaining("refused")
+                .hasMessageContaining("table notes");
     }
 
     @Test
