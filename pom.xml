@@ -175,7 +175,6 @@
         <groupId>io.balsa</groupId>
         <artifactId>raft-jackson-constraint</artifactId>
         <version>${project.version}</version>
-        <type>pom</type>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -503,6 +502,12 @@
                   </filter>
                   <filter>
                     <artifact>io.balsa:raft-remote</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-jackson-constraint</artifact>
                     <excludes>
                       <exclude>META-INF/LICENSE</exclude>
                     </excludes>

@@ -10,7 +10,6 @@
 
   <!-- Depend on this after jackson-databind. The range then only rules versions out, and never chooses one: see docs/adr/0098. -->
   <artifactId>raft-jackson-constraint</artifactId>
-  <packaging>pom</packaging>
   <name>Balsa Jackson constraint</name>
   <description>Keeps Maven from choosing annotations that are too old for Jackson 3</description>
 
@@ -21,4 +20,21 @@
       <version>[${jackson-annotations.version},2.999]</version>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The jar has no classes. Gradle would put a dependency of type "pom" on the class path. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>io.balsa.raft.jackson.constraint</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

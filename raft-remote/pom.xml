@@ -32,7 +32,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-jackson-constraint</artifactId>
-      <type>pom</type>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>

@@ -25,7 +25,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-jackson-constraint</artifactId>
-      <type>pom</type>
     </dependency>
   </dependencies>
 </project>
