@@ -1,6 +1,7 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.GuardedConnection.Extent;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ final class CheckedConnection implements AutoCloseable {
 
     private static final int MAX_CACHED_STATEMENTS = 512;
     private static final int MAX_CACHED_CHARS = 4096;
+    private static final int REFUSES_CASCADES_FROM_LEVEL = 3;
 
     /** A call of the application, and what its random numbers derive from. */
     record Work<T>(Scope scope, Supplier<ByteBuffer> origin, SqliteStateMachine.Query<T> body) {
@@ -49,6 +51,7 @@ final class CheckedConnection implements AutoCloseable {
     private SqlRules rules = new SqlRules(Set.of(), false);
     private boolean wantsAutoVacuum;
     private boolean holdsSavepoint;
+    private boolean hasVirtualTables;
 
     /** Lets the application configure the connection, which the caller closes if this throws. */
     CheckedConnection(GuardedConnection db, SqliteCommands commands, Strictness strictness) throws SQLException {
@@ -61,6 +64,7 @@ final class CheckedConnection implements AutoCloseable {
         });
         functions = new SqlFunctions(db);
         rules = new SqlRules(functions.own(), Sqlite.number(db, "PRAGMA foreign_keys") == 1);
+        hasVirtualTables = Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND rootpage = 0");
         functions.replaceRandom(random, this::onRandom);
         if (strictness.isStrict()) {
             functions.refuseTheRest();
@@ -95,8 +99,15 @@ final class CheckedConnection implements AutoCloseable {
         return db.run((sql, extent) -> admit(sql, extent, work.scope()), work.body());
     }
 
-    /** Releases the savepoints that the last work left, which the next could otherwise roll back to unless a batch ended. */
-    void releaseSavepoints() throws SQLException {
+    /**
+     * Does for the last work what the end of a batch would, so that the next cannot tell the difference: releases its savepoints,
+     * and makes full-text indexes write what they have buffered, which would later show in {@code changes()}.
+     */
+    void settle() throws SQLException {
+        if (hasVirtualTables) {
+            db.executeUnguarded("SAVEPOINT balsa_flush");
+            db.executeUnguarded("RELEASE balsa_flush");
+        }
         if (holdsSavepoint) {
             db.executeUnguarded("RELEASE balsa_command");
         }
@@ -114,6 +125,9 @@ final class CheckedConnection implements AutoCloseable {
     private String admit(String sql, Extent extent, Scope scope) throws SQLException {
         Verdict verdict = scope == Scope.COMMAND ? cachedVerdict(sql) : judge(sql, scope);
         for (Hazard hazard : verdict.hazards()) {
+            if (scope == Scope.SCHEMA && wouldCascade(hazard)) {
+                throw Strictness.refusal(hazard);
+            }
             strictness.report(hazard, scope);
         }
         if (verdict.statements() > 1 && extent == Extent.FIRST_STATEMENT) {
@@ -126,6 +140,13 @@ final class CheckedConnection implements AutoCloseable {
             holdsSavepoint = true;
         }
         return sql;
+    }
+
+    // A table rebuild that fails to switch foreign keys off deletes rows, so every database refuses it once all replicas would.
+    private boolean wouldCascade(Hazard hazard) {
+        return rules.foreignKeys()
+                && hazard.name().equals("PRAGMA foreign_keys")
+                && ApplyScope.libraryLevel() >= REFUSES_CASCADES_FROM_LEVEL;
     }
 
     private Verdict cachedVerdict(String sql) {
@@ -145,6 +166,7 @@ final class CheckedConnection implements AutoCloseable {
         for (SqlStatement statement : statements) {
             hazards.addAll(rules.check(statement, scope));
             setsSavepoint |= statement.has(0, "SAVEPOINT");
+            hasVirtualTables |= statement.has(0, "CREATE", "VIRTUAL");
         }
         return new Verdict(hazards, statements.size(), setsSavepoint);
     }

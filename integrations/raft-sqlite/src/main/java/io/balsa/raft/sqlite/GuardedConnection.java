@@ -169,7 +169,10 @@ final class GuardedConnection extends JDBC4Connection {
         }
 
         void close() throws SQLException {
-            rows.close();
+            if (statement.pointer != null && !statement.pointer.isClosed()) {
+                rows.close();
+            }
+            // An execute() whose rows were never requested leaves a closed result set, and a statement that still runs.
             if (statement.pointer != null && !statement.pointer.isClosed()) {
                 statement.pointer.safeRunInt(DB::reset);
             }

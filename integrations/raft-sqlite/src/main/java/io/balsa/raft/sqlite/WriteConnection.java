@@ -155,7 +155,7 @@ final class WriteConnection implements SQLiteCommitListener {
             }
         }
         requireIntactTransaction();
-        checked.releaseSavepoints();
+        checked.settle();
         return result;
     }
 

@@ -1,0 +1,106 @@
+package io.balsa.raft.sqlite;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.RecordChanges;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/** An application whose commands are lines of SQL. A command returns each line's rows, or its error. */
+class Script implements SqliteCommands {
+
+    static final RecordChanges POSITION = new RecordChanges(false, List.of(), Map.of(1L, new byte[1]));
+
+    private final String settings;
+    private final String schema;
+
+    Script(String settings, String schema) {
+        this.settings = settings;
+        this.schema = schema;
+    }
+
+    @Override
+    public void configure(Connection db) throws SQLException {
+        update(db, settings);
+    }
+
+    @Override
+    public void initialize(Connection db) throws SQLException {
+        update(db, schema);
+    }
+
+    @Override
+    public byte[] apply(Connection db, Command command) {
+        StringJoiner results = new StringJoiner(" ");
+        for (String sql : new String(command.data(), UTF_8).split("\n", -1)) {
+            try {
+                results.add(rows(db, sql));
+            } catch (SQLException e) {
+                results.add(e.getMessage());
+            }
+        }
+        return results.toString().strip().getBytes(UTF_8);
+    }
+
+    /** An initialized database, as an upgraded cluster has it. */
+    SqliteStateMachine existing(Path file) {
+        SqliteStateMachine machine = new SqliteStateMachine(file, this);
+        machine.open((key, value) -> {});
+        machine.clear();
+        machine.commit(POSITION);
+        return machine;
+    }
+
+    SqliteStateMachine strict(Path file) {
+        SqliteStateMachine machine = existing(file);
+        try {
+            machine.bootstrapped(42);
+            machine.commit(POSITION);
+            return machine;
+        } catch (RuntimeException e) {
+            machine.close();
+            throw e;
+        }
+    }
+
+    static String run(SqliteStateMachine machine, String sql) {
+        return new String(machine.apply(new Command(7, 1, ByteBuffer.wrap(sql.getBytes(UTF_8)))), UTF_8);
+    }
+
+    static String query(SqliteStateMachine machine, String sql) {
+        return machine.query(db -> rows(db, sql));
+    }
+
+    static void update(Connection db, String sql) throws SQLException {
+        try (Statement statement = db.createStatement()) {
+            statement.executeUpdate(sql);
+        }
+    }
+
+    static String rows(Connection db, String sql) throws SQLException {
+        try (PreparedStatement statement = db.prepareStatement(sql)) {
+            return statement.execute() ? text(statement.getResultSet()) : "";
+        }
+    }
+
+    static String text(ResultSet rows) throws SQLException {
+        StringJoiner values = new StringJoiner(",");
+        try (rows) {
+            while (rows.next()) {
+                for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
+                    values.add(rows.getString(column));
+                }
+            }
+        }
+        return values.toString();
+    }
+}
