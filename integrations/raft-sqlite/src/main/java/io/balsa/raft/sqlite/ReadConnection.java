@@ -68,10 +68,19 @@ final class ReadConnection implements AutoCloseable {
     // The writer has applied them. Without its value a pragma returns the same columns, and SQLite ignores an unknown one.
     private static String withoutFileSettings(String sql) {
         return SqlStatement.split(sql).stream()
-                .map(statement -> !Pragmas.changesFile(statement)
+                .map(statement -> !changesFile(statement)
                         ? statement.text()
                         : "PRAGMA " + (statement.pragma().endsWith("_mode") ? statement.pragma() : "skipped") + ";")
                 .collect(Collectors.joining());
+    }
+
+    // Earlier releases tolerated writes in configure, and databases that are not strict still do.
+    private static boolean changesFile(SqlStatement statement) {
+        return Pragmas.changesFile(statement)
+                || new SqlRules(Set.of(), false)
+                        .check(statement, Scope.CONFIGURE).stream()
+                                .map(Hazard::reason)
+                                .anyMatch(reason -> reason == Hazard.Reason.WRITE || reason == Hazard.Reason.MIGRATION);
     }
 
     private String admit(String sql, Extent extent) throws SQLException {

@@ -90,7 +90,7 @@ final class WriteConnection implements SQLiteCommitListener {
         try {
             if (Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema")
                     && !Sqlite.hasRow(db, "SELECT 1 FROM sqlite_schema WHERE name = 'balsa_records'")) {
-                throw new SQLException("Balsa did not create it; use a new file and import the data through commands");
+                throw new SQLException("Balsa did not create it; use a new file, and SqliteImport for existing data");
             }
             // In these modes a power failure loses only the latest transactions, and a capture never blocks the writer.
             Sqlite.execute(db, "PRAGMA journal_mode = WAL");

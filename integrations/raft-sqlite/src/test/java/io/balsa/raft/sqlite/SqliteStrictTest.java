@@ -208,6 +208,7 @@ final class SqliteStrictTest {
         "PRAGMA locking_mode = EXCLUSIVE, '', PRAGMA locking_mode",
         "PRAGMA page_size = 8192, '', PRAGMA page_size",
         "PRAGMA encoding = \"UTF-16\", '', PRAGMA encoding",
+        "ANALYZE, '', ANALYZE in configure",
         "PRAGMA optimize, '', PRAGMA optimize in configure",
         "'', CREATE TABLE t (at DEFAULT CURRENT_TIMESTAMP), CURRENT_TIMESTAMP",
         "'', PRAGMA foreign_keys = ON, PRAGMA foreign_keys"
