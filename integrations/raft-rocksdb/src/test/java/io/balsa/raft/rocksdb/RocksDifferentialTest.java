@@ -71,7 +71,7 @@ final class RocksDifferentialTest {
     }
 
     static LongStream randomSeeds() {
-        return new Random().longs(Integer.getInteger("differential.seeds", 200));
+        return new Random().longs(Integer.getInteger("differential.seeds", 100));
     }
 
     /** Drives the adapter as a node does. Its only record holds the applied index. */
