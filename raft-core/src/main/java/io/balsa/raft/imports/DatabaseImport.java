@@ -112,7 +112,8 @@ public final class DatabaseImport {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException("cannot import " + source + ": " + (e.getClass() == IOException.class ? e.getMessage() : e), e);
+            throw new IOException(
+                    "cannot import " + source + ": " + (e.getClass() == IOException.class ? e.getMessage() : e), e);
         }
     }
 

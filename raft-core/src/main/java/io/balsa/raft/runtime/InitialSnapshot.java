@@ -33,7 +33,8 @@ public final class InitialSnapshot {
     private static final LogPosition FIRST = new LogPosition(1, 1);
 
     /** No real node is a member, so a seeded store can lead only after its membership is forced, which forks the history. */
-    private static final Membership PLACEHOLDER = Membership.ofVoters(List.of(Member.of(Integer.MAX_VALUE, "imported")));
+    private static final Membership PLACEHOLDER =
+            Membership.ofVoters(List.of(Member.of(Integer.MAX_VALUE, "imported")));
 
     /** Observes the export, and throws to cancel it. */
     @FunctionalInterface
@@ -55,7 +56,8 @@ public final class InitialSnapshot {
         List<SnapshotFile> files = SnapshotContent.files(libraryState(levels), () -> data, () -> {});
         InitialSnapshot export = new InitialSnapshot(progress);
         export.countBlocks(files);
-        try (ExportSink sink = new ExportSink(cluster, new SnapshotAgent.Label(FIRST, 0, PLACEHOLDER), target, () -> false)) {
+        try (ExportSink sink =
+                new ExportSink(cluster, new SnapshotAgent.Label(FIRST, 0, PLACEHOLDER), target, () -> false)) {
             FileManifest.writeStream(files, sink::write, export::step);
             return new ExportedSnapshot(cluster, sink.commit());
         } catch (StorageException e) {
@@ -77,7 +79,8 @@ public final class InitialSnapshot {
 
     private void countBlocks(List<SnapshotFile> files) throws IOException {
         for (SnapshotFile file : files) {
-            long bytes = file.linkSource().isPresent() ? Files.size(file.linkSource().get()) : 0;
+            long bytes =
+                    file.linkSource().isPresent() ? Files.size(file.linkSource().get()) : 0;
             blocks += bytes / FileManifest.BLOCK_BYTES + 1;
         }
     }

@@ -110,8 +110,10 @@ final class DatabaseImportTest implements DatabaseImport.Source {
     void keepsAnExistingBackupAndAForeignDirectory() throws IOException {
         Path precious = Files.writeString(Files.createDirectory(workspace).resolve("draft"), "precious");
 
-        assertThatThrownBy(() -> new DatabaseImport(this).writeBackup("shop", precious)).hasMessageContaining("already exists");
-        assertThatThrownBy(() -> new DatabaseImport(this).writeBackup("shop", backup)).hasMessageContaining("no import created");
+        assertThatThrownBy(() -> new DatabaseImport(this).writeBackup("shop", precious))
+                .hasMessageContaining("already exists");
+        assertThatThrownBy(() -> new DatabaseImport(this).writeBackup("shop", backup))
+                .hasMessageContaining("no import created");
 
         assertThat(precious).hasContent("precious");
     }
@@ -119,7 +121,8 @@ final class DatabaseImportTest implements DatabaseImport.Source {
     @Test
     void aSecondImportToTheSameBackupIsRefusedAndDisturbsNothing() throws IOException {
         new DatabaseImport(this)
-                .progress((stage, percent) -> assertThatThrownBy(() -> new DatabaseImport(this).writeBackup("shop", backup))
+                .progress((stage, percent) -> assertThatThrownBy(
+                                () -> new DatabaseImport(this).writeBackup("shop", backup))
                         .hasMessageContaining("another import"))
                 .writeBackup("shop", backup);
 
@@ -131,7 +134,8 @@ final class DatabaseImportTest implements DatabaseImport.Source {
         DatabaseImport disturbed = new DatabaseImport(this)
                 .progress((stage, percent) -> Files.write(source, new byte[1], StandardOpenOption.APPEND));
 
-        assertThatThrownBy(() -> disturbed.writeBackup("shop", backup)).hasMessageContaining("changed while it was read");
+        assertThatThrownBy(() -> disturbed.writeBackup("shop", backup))
+                .hasMessageContaining("changed while it was read");
 
         assertThat(directory.toFile().list()).containsExactly("source");
     }

@@ -99,7 +99,8 @@ final class ForeignDatabase implements AutoCloseable {
         Path file = directory.resolve(OptionsUtil.getLatestOptionsFileName(directory.toString(), Env.getDefault()));
         String recorded = Files.readString(file, ISO_8859_1);
         if (recorded.lines().anyMatch(line -> line.matches("\\[TableOptions/(?!BlockBasedTable ).*"))) {
-            throw new IOException("it has plain or cuckoo tables; copy its keys into a database with block-based tables");
+            throw new IOException(
+                    "it has plain or cuckoo tables; copy its keys into a database with block-based tables");
         }
         if (recorded.contains("TtlCompactionFilter")) {
             throw new IOException("it is a TtlDB, whose values end with an expiry time that replicas cannot honour");

@@ -41,7 +41,8 @@ final class RocksDirectory implements AutoCloseable {
         Path marker = root.resolve("balsa-rocksdb.lock");
         try (Stream<Path> files = Files.list(root)) {
             if (files.anyMatch(file -> !file.endsWith("lost+found")) && !Files.exists(marker)) {
-                throw new IOException("the adapter did not create its files; use a new directory, and RocksImport for existing data");
+                throw new IOException(
+                        "the adapter did not create its files; use a new directory, and RocksImport for existing data");
             }
         }
         Path real = root.toRealPath();

@@ -55,7 +55,8 @@ final class RocksDifferentialTest {
             for (int round = 0; round < ROUNDS; round++) {
                 for (int left = 1 + random.nextInt(20); left > 0; left--) {
                     log.add(random.nextLong());
-                    results.add(RandomProgram.command(plain, log.get(log.size() - 1)).toString());
+                    results.add(RandomProgram.command(plain, log.get(log.size() - 1))
+                            .toString());
                 }
                 one.round(plain, two);
                 two.round(plain, one);
@@ -97,7 +98,9 @@ final class RocksDifferentialTest {
 
         @Override
         public byte[] apply(RocksBatch batch, Command command) throws RocksDBException {
-            return RandomProgram.command(batch, command.buffer().getLong()).toString().getBytes(UTF_8);
+            return RandomProgram.command(batch, command.buffer().getLong())
+                    .toString()
+                    .getBytes(UTF_8);
         }
 
         void round(RocksView plain, Replica peer) throws IOException, RocksDBException {
@@ -169,7 +172,8 @@ final class RocksDifferentialTest {
                 applied = 0;
                 machine = new RocksStateMachine(home, this);
                 try {
-                    machine.open((key, value) -> applied = ByteBuffer.wrap(value).getInt());
+                    machine.open(
+                            (key, value) -> applied = ByteBuffer.wrap(value).getInt());
                     return;
                 } catch (IllegalStateException e) {
                     machine.close();

@@ -145,7 +145,8 @@ final class RocksImportTest {
         }
         for (Path file : sourceFiles().keySet()) {
             if (file.toString().contains("OPTIONS")) {
-                Files.writeString(file, Files.readString(file).replaceAll("merge_operator=.*", "merge_operator=Custom"));
+                Files.writeString(
+                        file, Files.readString(file).replaceAll("merge_operator=.*", "merge_operator=Custom"));
             }
         }
 
@@ -210,7 +211,9 @@ final class RocksImportTest {
             machine.restore(new SnapshotFiles(files.subList(1, files.size()), in, SnapshotFiles.Linker.NONE));
             return machine.query(view -> {
                 List<String> entries = new ArrayList<>();
-                view.scan(new byte[0], (key, value) -> entries.add(new String(key, UTF_8) + "=" + new String(value, UTF_8)));
+                view.scan(
+                        new byte[0],
+                        (key, value) -> entries.add(new String(key, UTF_8) + "=" + new String(value, UTF_8)));
                 return entries;
             });
         }

@@ -75,15 +75,23 @@ final class RocksTuningTest {
     static Stream<Tuned> refused() {
         List<DbPath> paths = List.of(new DbPath(Path.of("elsewhere"), 1));
         return Stream.of(
-                new Tuned("setCompactionFilter,", (db, data) -> data.setCompactionFilter(new RemoveEmptyValueCompactionFilter())),
+                new Tuned(
+                        "setCompactionFilter,",
+                        (db, data) -> data.setCompactionFilter(new RemoveEmptyValueCompactionFilter())),
                 new Tuned("setCompactionFilterFactory", (db, data) -> data.setCompactionFilterFactory(new Filters())),
                 new Tuned("setCompactionStyle(FIFO)", (db, data) -> data.setCompactionStyle(CompactionStyle.FIFO)),
                 new Tuned("setDbPaths", (db, data) -> db.setDbPaths(paths)),
                 new Tuned("setCfPaths", (db, data) -> data.setCfPaths(paths)),
                 new Tuned("setEnv", (db, data) -> db.setEnv(new RocksMemEnv(Env.getDefault()))),
-                new Tuned("setComparator", (db, data) -> data.setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR)),
-                new Tuned("setComparator", (db, data) -> data.setComparator(new ReverseBytewiseComparator(new ComparatorOptions()))),
-                new Tuned("setTableFormatConfig(PlainTable)", (db, data) -> data.setTableFormatConfig(new PlainTableConfig())));
+                new Tuned(
+                        "setComparator",
+                        (db, data) -> data.setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR)),
+                new Tuned(
+                        "setComparator",
+                        (db, data) -> data.setComparator(new ReverseBytewiseComparator(new ComparatorOptions()))),
+                new Tuned(
+                        "setTableFormatConfig(PlainTable)",
+                        (db, data) -> data.setTableFormatConfig(new PlainTableConfig())));
     }
 
     @ParameterizedTest
@@ -98,17 +106,26 @@ final class RocksTuningTest {
 
     static Stream<Tuned> neutralized() {
         return Stream.of(
-                new Tuned("prefix filter", (db, data) -> data.useFixedLengthPrefixExtractor(4)
-                        .setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(new BloomFilter(10)))),
-                new Tuned("memtable filter", (db, data) -> data.useCappedPrefixExtractor(4).setMemtablePrefixBloomSizeRatio(0.01)),
-                new Tuned("hash index", (db, data) -> data.useFixedLengthPrefixExtractor(4)
-                        .setTableFormatConfig(new BlockBasedTableConfig().setIndexType(IndexType.kHashSearch))),
+                new Tuned(
+                        "prefix filter",
+                        (db, data) -> data.useFixedLengthPrefixExtractor(4)
+                                .setTableFormatConfig(
+                                        new BlockBasedTableConfig().setFilterPolicy(new BloomFilter(10)))),
+                new Tuned(
+                        "memtable filter",
+                        (db, data) -> data.useCappedPrefixExtractor(4).setMemtablePrefixBloomSizeRatio(0.01)),
+                new Tuned(
+                        "hash index",
+                        (db, data) -> data.useFixedLengthPrefixExtractor(4)
+                                .setTableFormatConfig(new BlockBasedTableConfig().setIndexType(IndexType.kHashSearch))),
                 new Tuned("hash memtable", (db, data) -> {
                     db.setAllowConcurrentMemtableWrite(false);
                     data.useFixedLengthPrefixExtractor(4).setMemTableConfig(new HashSkipListMemTableConfig());
                 }),
                 new Tuned("recycled logs", (db, data) -> db.setRecycleLogFileNum(2)),
-                new Tuned("mapped writes", (db, data) -> db.setAllowMmapWrites(true).setAllowFAllocate(false)));
+                new Tuned(
+                        "mapped writes",
+                        (db, data) -> db.setAllowMmapWrites(true).setAllowFAllocate(false)));
     }
 
     @ParameterizedTest
@@ -154,7 +171,9 @@ final class RocksTuningTest {
             machine.commit(new RecordChanges(true, List.of(), Map.of()));
         }
         try (Stream<Path> files = Files.list(directory.resolve("live"))) {
-            Files.delete(files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow());
+            Files.delete(files.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow());
         }
 
         try (RocksStateMachine machine = new RocksStateMachine(directory, commands)) {
@@ -165,8 +184,11 @@ final class RocksTuningTest {
     @Test
     void anExistingDatabaseKeepsItsComparator() throws IOException, RocksDBException {
         Files.createFile(directory.resolve("balsa-rocksdb.lock"));
-        try (Options options = new Options().setCreateIfMissing(true).setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR);
-                RocksDB released = RocksDB.open(options, directory.resolve("live").toString())) {
+        try (Options options = new Options()
+                        .setCreateIfMissing(true)
+                        .setComparator(BuiltinComparator.REVERSE_BYTEWISE_COMPARATOR);
+                RocksDB released =
+                        RocksDB.open(options, directory.resolve("live").toString())) {
             released.put(bytes("key"), bytes("value"));
         }
 
@@ -174,7 +196,8 @@ final class RocksTuningTest {
         try (RocksStateMachine machine = new RocksStateMachine(directory, commands)) {
             open(machine);
 
-            assertThat(machine.<byte[]>query(view -> view.get(bytes("key")).orElseThrow())).isEqualTo(bytes("value"));
+            assertThat(machine.<byte[]>query(view -> view.get(bytes("key")).orElseThrow()))
+                    .isEqualTo(bytes("value"));
         }
     }
 

@@ -96,7 +96,8 @@ public final class SqliteImport {
             }
             long done = 0;
             for (Path file : files) {
-                String suffix = file.toString().substring(files.get(0).toString().length());
+                String suffix =
+                        file.toString().substring(files.get(0).toString().length());
                 try (FileChannel in = FileChannel.open(file);
                         FileChannel out = FileChannel.open(
                                 sibling(copy, suffix), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -51,12 +51,27 @@ final class SqliteImportTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"page_size = 4096", "page_size = 512", "page_size = 65536", "encoding = 'UTF-16le'", "auto_vacuum = FULL"})
+    @ValueSource(
+            strings = {
+                "page_size = 4096",
+                "page_size = 512",
+                "page_size = 65536",
+                "encoding = 'UTF-16le'",
+                "auto_vacuum = FULL"
+            })
     void carriesRowIdsSequencesVirtualTablesAndHeaderFields(String pragma) throws Exception {
-        create("PRAGMA " + pragma, "PRAGMA journal_mode = WAL", "PRAGMA user_version = 7", "PRAGMA application_id = 8",
-                "CREATE TABLE notes (text)", "INSERT INTO notes (rowid, text) VALUES (5, 'é'), (9, 'b')",
-                "CREATE TABLE ids (id INTEGER PRIMARY KEY AUTOINCREMENT)", "INSERT INTO ids VALUES (41)", "DELETE FROM ids",
-                "CREATE VIRTUAL TABLE words USING fts5(text)", "INSERT INTO words VALUES ('balsa wood')");
+        create(
+                "PRAGMA " + pragma,
+                "PRAGMA journal_mode = WAL",
+                "PRAGMA user_version = 7",
+                "PRAGMA application_id = 8",
+                "CREATE TABLE notes (text)",
+                "INSERT INTO notes (rowid, text) VALUES (5, 'é'), (9, 'b')",
+                "CREATE TABLE ids (id INTEGER PRIMARY KEY AUTOINCREMENT)",
+                "INSERT INTO ids VALUES (41)",
+                "DELETE FROM ids",
+                "CREATE VIRTUAL TABLE words USING fts5(text)",
+                "INSERT INTO words VALUES ('balsa wood')");
 
         assertThat(imported(
                         "SELECT rowid || text FROM notes ORDER BY rowid",
@@ -69,10 +84,16 @@ final class SqliteImportTest {
 
     @ParameterizedTest
     @CsvSource({"WAL, -wal", "DELETE, -journal"})
-    void carriesExactlyTheCommittedRowsOfACrashedDatabaseAndLeavesItUntouched(String mode, String log) throws Exception {
+    void carriesExactlyTheCommittedRowsOfACrashedDatabaseAndLeavesItUntouched(String mode, String log)
+            throws Exception {
         Path running = directory.resolve("running.db");
         try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + running)) {
-            execute(db, "PRAGMA journal_mode = " + mode, "PRAGMA cache_size = 5", "CREATE TABLE notes (text)", MANY_ROWS);
+            execute(
+                    db,
+                    "PRAGMA journal_mode = " + mode,
+                    "PRAGMA cache_size = 5",
+                    "CREATE TABLE notes (text)",
+                    MANY_ROWS);
             execute(db, "BEGIN", "UPDATE notes SET text = 0"); // spills uncommitted pages
             Files.copy(running, source);
             Files.copy(Path.of(running + log), Path.of(source + log));
@@ -85,12 +106,17 @@ final class SqliteImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "CREATE TABLE Balsa_Records (x) | reserved: [Balsa_Records]",
-        "CREATE VIRTUAL TABLE places USING rtree(id, x, y) | virtual table places is unusable",
-        "CREATE TABLE t (x TEXT COLLATE rtrim UNIQUE) | no such collation sequence: other"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "CREATE TABLE Balsa_Records (x) | reserved: [Balsa_Records]",
+                "CREATE VIRTUAL TABLE places USING rtree(id, x, y) | virtual table places is unusable",
+                "CREATE TABLE t (x TEXT COLLATE rtrim UNIQUE) | no such collation sequence: other"
+            })
     void refusesASchemaThatTheNodesCannotUse(String schema, String reason) throws Exception {
-        create(schema, "PRAGMA writable_schema = ON",
+        create(
+                schema,
+                "PRAGMA writable_schema = ON",
                 "UPDATE sqlite_schema SET sql = replace(replace(sql, 'rtree', 'other'), 'rtrim', 'other')");
 
         assertRefused(reason);
@@ -125,7 +151,11 @@ final class SqliteImportTest {
 
     @Test
     void refusesAnIndexThatContradictsItsTable() throws Exception {
-        create("CREATE TABLE t (x, y)", "CREATE INDEX i ON t (x)", "INSERT INTO t VALUES (1, 2)", "PRAGMA writable_schema = ON",
+        create(
+                "CREATE TABLE t (x, y)",
+                "CREATE INDEX i ON t (x)",
+                "INSERT INTO t VALUES (1, 2)",
+                "PRAGMA writable_schema = ON",
                 "UPDATE sqlite_schema SET sql = 'CREATE INDEX i ON t (y)' WHERE name = 'i'");
 
         assertRefused("integrity_check: row 1 missing from index i");
