@@ -1,7 +1,10 @@
 package io.balsa.raft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.remote.RaftClient;
+import io.balsa.raft.remote.RaftEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,28 +14,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import sqliteledger.Book.Deposit;
+import sqliteledger.Book.Transfer;
+import sqliteledger.Ledger;
 
 @DisplayName("The Spring ledger")
 class LedgerGlueTest {
 
     private static final Path SOURCES = Path.of("..", "spring-ledger", "src");
     private static final Path BUSINESS_LOGIC = SOURCES.resolve("main/java/ledger/Book.java");
+    private static final Path ON_SQLITE = Path.of("src", "test", "java", "sqliteledger");
+    private static final Path SQLITE_RESOURCES = Path.of("src", "test", "resources", "sqliteledger");
+    private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java(.*?)```");
     private static final Pattern NOT_CODE = Pattern.compile("(package|import) [^;]*;|/\\*\\*[^/]*\\*/|");
 
     @Test
     @DisplayName("has at most 40 lines outside its business logic, counting tests, properties, annotations and braces")
     void glueIsShort() throws IOException {
-        List<String> glue = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            for (Path file : files.filter(path -> Files.isRegularFile(path) && !path.equals(BUSINESS_LOGIC))
-                    .toList()) {
-                glue.addAll(Files.readAllLines(file));
-            }
-        }
-        glue.removeIf(line -> NOT_CODE.matcher(line.strip()).matches());
+        List<String> glue = glue(BUSINESS_LOGIC, SOURCES);
 
-        assertThat(glue).hasSizeBetween(1, 40).allMatch(line -> line.length() <= 120);
-        assertThat(BUSINESS_LOGIC).content().doesNotContain("io.balsa", "springframework", "jackson");
+        assertThat(glue).hasSizeBetween(1, 40);
     }
 
     @Test
@@ -41,8 +45,79 @@ class LedgerGlueTest {
         String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "spring-boot.md"));
 
-        assertThat(Pattern.compile("(?s)```java(.*?)```").matcher(guide).results())
+        assertThat(JAVA_BLOCK.matcher(guide).results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
+    }
+
+    @Test
+    @DisplayName("on SQLite has at most 30 such lines")
+    void sqliteGlueIsShort() throws IOException {
+        List<String> glue = glue(ON_SQLITE.resolve("Book.java"), ON_SQLITE, SQLITE_RESOURCES);
+
+        assertThat(glue).hasSizeBetween(1, 30);
+    }
+
+    @Test
+    @DisplayName("on SQLite is the one that the tutorial shows")
+    void tutorialQuotesIt() throws IOException {
+        String source = Files.readString(ON_SQLITE.resolve("Ledger.java"))
+                + Files.readString(ON_SQLITE.resolve("LedgerTest.java"));
+        String section = Files.readString(Path.of("..", "..", "docs", "tutorial.md"))
+                .split("## Typed commands on a database", 2)[1]
+                .split("\n## ", 2)[0];
+
+        assertThat(JAVA_BLOCK.matcher(section).results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
+    }
+
+    @Test
+    @DisplayName("on SQLite serves a remote client, refuses an invalid command, and keeps its balances at a restart")
+    void sqliteLedgerRuns(@TempDir Path directory) {
+        for (long start = 1; start <= 2; start++) {
+            try (ConfigurableApplicationContext node = startOnSqlite(directory);
+                    RaftClient client = RaftClient.of(
+                            "ledger", node.getBean(RaftEndpoint.class).uri().toString())) {
+                var ledger = client.typed(Ledger.PROTOCOL);
+
+                assertThat(ledger.propose(new Deposit("alice", 100)).join()).isTrue();
+                assertThat(ledger.propose(new Transfer("alice", "bob", 30)).join()).isTrue();
+                assertThat(ledger.propose(new Transfer("bob", "alice", 99)).join()).isFalse();
+                assertThatThrownBy(ledger.propose(new Deposit(null, 1))::join).hasMessageContaining("cannot decode");
+
+                assertThat(ledger.read("alice").join()).isEqualTo(70 * start);
+            }
+        }
+    }
+
+    private static ConfigurableApplicationContext startOnSqlite(Path directory) {
+        return SpringApplication.run(
+                Ledger.class,
+                "--spring.config.location=" + SQLITE_RESOURCES + "/",
+                "--spring.main.banner-mode=off",
+                "--ledger.file=" + directory.resolve("ledger.db"),
+                "--balsa.node.id=1",
+                "--balsa.node.data=" + directory.resolve("raft"),
+                "--balsa.node.members.1=127.0.0.1:7001",
+                "--balsa.peers.listen=127.0.0.1:0",
+                "--balsa.endpoint.listen=127.0.0.1:0");
+    }
+
+    /** The lines of code below these directories, apart from the business logic, which must not know the libraries. */
+    private static List<String> glue(Path businessLogic, Path... directories) throws IOException {
+        assertThat(businessLogic).content().doesNotContain("io.balsa", "springframework", "jackson");
+        List<String> glue = new ArrayList<>();
+        for (Path directory : directories) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.filter(path -> Files.isRegularFile(path) && !path.equals(businessLogic))
+                        .toList()) {
+                    glue.addAll(Files.readAllLines(file));
+                }
+            }
+        }
+        glue.removeIf(line -> NOT_CODE.matcher(line.strip()).matches());
+        assertThat(glue).allMatch(line -> line.length() <= 120);
+        return glue;
     }
 }
