@@ -45,6 +45,23 @@
       <artifactId>raft-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-remote</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-cli</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <!-- This module logs through slf4j-simple. -->
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** One client of each version keeps its sessions from the first step to the last, so each meets both endpoints. */
 @Tag("compatibility")
@@ -67,6 +71,7 @@ class RollingUpgradeIT {
 
         upgrade(1);
         upgrade(2);
+        assertThat(verify()).containsExactly("agrees", "agrees", "outdated");
         if (kind == Server.Kind.HOST) {
             cluster.addGroup(4); // bootstrapped by both versions
         }
@@ -79,6 +84,7 @@ class RollingUpgradeIT {
         restartBehindSnapshot(1, CURRENT);
         cluster.lead(1);
         runTools();
+        assertThat(verify()).containsExactly("agrees", "agrees", "agrees");
     }
 
     /** Stops the leader. While server 2 is down, every commit needs both versions. */
@@ -118,6 +124,16 @@ class RollingUpgradeIT {
                     .isThrownBy(() -> leader.activate(OptionalInt.of(Levels.LATEST_LIBRARY), OptionalInt.empty()))
                     .satisfies(refused -> assertThat(refused.status()).isEqualTo(409));
         }
+    }
+
+    /** The states that this build's {@code balsa verify} reports for a group that has a database. */
+    private List<String> verify() {
+        int group = cluster.groups().get(cluster.groups().size() > 1 ? 1 : 0);
+        StringWriter out = new StringWriter();
+        BalsaMain.commandLine()
+                .setOut(new PrintWriter(out))
+                .execute("verify", "--json", "--group=" + group, "--cluster=" + cluster.endpoint(1));
+        return JsonMapper.shared().readTree(out.toString()).findValuesAsString("state");
     }
 
     /** Runs both versions of {@code balsa.jar}. */

@@ -1,0 +1,176 @@
+package io.balsa.raft.ledger;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cli.BalsaMain;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.remote.RaftEndpoint;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Three nodes or hosts on real files, each with an endpoint, and {@code balsa verify} to compare them. */
+final class VerifiedCluster implements AutoCloseable {
+
+    private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
+            .mapToObj(id -> Member.of(id, "node-" + id))
+            .toList();
+    private static final RaftConfig CONFIG = RaftConfig.builder()
+            .electionTimeout(Duration.ofMillis(400))
+            .heartbeatInterval(Duration.ofMillis(40))
+            .forwardProposals(true)
+            .build();
+
+    /** What a command printed, and how it exited. */
+    record Run(int exitCode, String out, String err) {
+
+        JsonNode json() {
+            return JsonMapper.shared().readTree(out);
+        }
+
+        /** The state of each replica of the group at this position. */
+        List<String> states(int position) {
+            return json().path("groups")
+                    .path(position)
+                    .path("replicas")
+                    .valueStream()
+                    .map(replica -> replica.path("state").asString())
+                    .toList();
+        }
+    }
+
+    private record Server(IntFunction<RaftNode> groups, Runnable stop, RaftEndpoint endpoint) {}
+
+    final LocalNetwork network = new LocalNetwork(1);
+
+    private final Path directory;
+    private final Map<Integer, Server> servers = new TreeMap<>();
+
+    VerifiedCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    void startNode(int id, StateMachine machine) {
+        RaftNode.Builder builder = RaftNode.builder()
+                .cluster("ledger")
+                .id(id)
+                .config(CONFIG)
+                .storage(FileStorage.open(directory.resolve("raft-" + id)))
+                .transport(network.transport())
+                .stateMachine(machine);
+        MEMBERS.forEach(member -> builder.member(member.id().value(), member.address()));
+        RaftNode node = builder.build();
+        node.start();
+        servers.put(id, new Server(group -> node, node::close, serve(RaftEndpoint.builder(node))));
+    }
+
+    void startHost(int id, IntFunction<StateMachine> machines, List<Integer> groups) {
+        RaftHost host = RaftHost.builder()
+                .cluster("ledger")
+                .id(id)
+                .config(CONFIG)
+                .storage(SharedFileStorage.open(directory.resolve("raft-" + id)))
+                .transport(network.transport())
+                .stateMachines(machines)
+                .build();
+        host.start();
+        servers.put(id, new Server(host::group, host::close, serve(RaftEndpoint.builder(host))));
+        groups.forEach(group -> host.create(group, MEMBERS).join());
+    }
+
+    private static RaftEndpoint serve(RaftEndpoint.Builder endpoint) {
+        AccessControl.Builder access = AccessControl.builder();
+        access.token("admin", token("admin"), Right.parse("admin"));
+        access.token("user", token("user"), Right.parse("read,write"));
+        return endpoint.access(access.build()).admin().start();
+    }
+
+    private static String token(String caller) {
+        return caller + "-0123456789abcdef";
+    }
+
+    RaftNode node(int id, int group) {
+        return servers.get(id).groups().apply(group);
+    }
+
+    RaftNode leader(int group) {
+        return await().pollInterval(Duration.ofMillis(10))
+                .until(
+                        () -> servers.keySet().stream()
+                                .map(id -> node(id, group))
+                                .filter(node -> node.status().isLeader())
+                                .findAny()
+                                .orElse(null),
+                        Objects::nonNull);
+    }
+
+    /** Commits a transfer, and waits until every running replica has applied it. */
+    void transfer(int group, String command) {
+        Applied applied = await().pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(() -> leader(group).propose(command.getBytes(UTF_8)).join(), Objects::nonNull);
+        servers.keySet().stream()
+                .map(id -> node(id, group).awaitApplied(applied.index()))
+                .forEach(CompletableFuture::join);
+    }
+
+    Run verify(String... options) throws IOException {
+        return verifyAs("admin", options);
+    }
+
+    Run verifyAs(String caller, String... options) throws IOException {
+        Path token = Files.writeString(directory.resolve("token"), token(caller));
+        String cluster = servers.values().stream()
+                .map(server -> server.endpoint().uri().toString())
+                .collect(Collectors.joining(","));
+        List<String> arguments =
+                new ArrayList<>(List.of("verify", "--cluster", cluster, "--token-file", token.toString()));
+        arguments.addAll(List.of(options));
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = BalsaMain.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(arguments.toArray(String[]::new));
+        return new Run(exitCode, out.toString(), err.toString());
+    }
+
+    void stop(int id) {
+        Server server = servers.remove(id);
+        server.endpoint().close();
+        server.stop().run();
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(servers.values()).parallelStream()
+                .forEach(server -> server.endpoint().close());
+        servers.values().forEach(server -> server.stop().run());
+        network.close();
+    }
+}
