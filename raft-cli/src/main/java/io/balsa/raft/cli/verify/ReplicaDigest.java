@@ -61,7 +61,7 @@ final class ReplicaDigest {
         String message = String.valueOf(failure.getMessage());
         if (failure.status() == 0) {
             end("unreachable", message);
-        } else if (failure.status() == 404 && message.contains("unknown route")) {
+        } else if (failure.status() == 404 && message.contains("snapshot/export")) { // it lists the routes it has
             end("outdated", "it runs an older release of Balsa, which has no digests; upgrade it");
         } else {
             end("failed", message);
