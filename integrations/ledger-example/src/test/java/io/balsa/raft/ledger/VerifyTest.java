@@ -78,7 +78,8 @@ class VerifyTest {
                 .containsPattern("node 2  differs +it differs from the majority in table journal\\R");
         assertThat(disputed.states(0)).containsExactly("disputed", "disputed", "differs");
         assertThat(disputed.json().at("/groups/0/replicas/2/sentence").asString())
-                .isEqualTo("it differs from the majority in schema, table accounts; no majority agrees on table journal");
+                .isEqualTo(
+                        "it differs from the majority in schema, table accounts; no majority agrees on table journal");
         assertThat(denied.exitCode()).isEqualTo(1);
         assertThat(denied.err()).contains("403");
     }
@@ -164,7 +165,8 @@ class VerifyTest {
         start(id -> sqlite("node-" + id));
         cluster.network.partition(Set.of(NodeId.of(1), NodeId.of(2)), Set.of(NodeId.of(3)));
         await().ignoreExceptions()
-                .until(() -> cluster.node(1, 0).propose("bank bob 1".getBytes(UTF_8)).join() != null);
+                .until(() ->
+                        cluster.node(1, 0).propose("bank bob 1".getBytes(UTF_8)).join() != null);
 
         Run run = cluster.verify("--json");
 

@@ -35,7 +35,8 @@ final class SqliteContents implements StateContents {
             WHERE sql IS NOT NULL AND name <> 'balsa_records' AND name NOT GLOB 'sqlite_*' ORDER BY type, name""";
     private static final String VERSIONS = "SELECT * FROM pragma_user_version, pragma_application_id";
 
-    // The indexes of full-text tables depend on where transactions ended, and the nodes of an R-tree on the page size. So
+    // The indexes of full-text tables depend on where transactions ended, and the nodes of an R-tree on the page size.
+    // So
     // only the text of the former is read, from its shadow table, and the latter is read through its virtual table.
     private static final String TABLES = """
             SELECT name FROM pragma_table_list AS t WHERE schema = 'main' AND CASE type
@@ -119,7 +120,8 @@ final class SqliteContents implements StateContents {
         List<String> order = new ArrayList<>();
         for (List<String> key : rows(CLUSTERED_KEY, table)) {
             declareCollation(key.get(1));
-            order.add(quote(key.get(0)) + " COLLATE " + quote(key.get(1)) + (key.get(2).equals("0") ? "" : " DESC"));
+            order.add(quote(key.get(0)) + " COLLATE " + quote(key.get(1))
+                    + (key.get(2).equals("0") ? "" : " DESC"));
         }
         String from = " FROM " + quote(table);
         if (!order.isEmpty()) {
@@ -127,10 +129,10 @@ final class SqliteContents implements StateContents {
         }
         List<List<String>> names = rows("SELECT lower(name) FROM pragma_table_xinfo(?)", table);
         return Stream.of("rowid", "_rowid_", "oid")
-                        .filter(alias -> !names.contains(List.of(alias)))
-                        .findFirst()
-                        .map(rowid -> "SELECT " + rowid + ", " + columns + from + " ORDER BY " + rowid)
-                        .orElse("SELECT " + columns + from + " NOT INDEXED");
+                .filter(alias -> !names.contains(List.of(alias)))
+                .findFirst()
+                .map(rowid -> "SELECT " + rowid + ", " + columns + from + " ORDER BY " + rowid)
+                .orElse("SELECT " + columns + from + " NOT INDEXED");
     }
 
     /** SQLite wants to know a key's collation, although a scan in key order never calls it. */

@@ -41,7 +41,8 @@ public final class ClusterOptions {
     @Option(
             names = "--group",
             paramLabel = "N",
-            description = "The Raft group, on servers that host several (default: 0; for status, doctor and verify, all).")
+            description =
+                    "The Raft group, on servers that host several (default: 0; for status, doctor and verify, all).")
     private @Nullable Integer group;
 
     private final Map<Duration, AdminClient> clients = new HashMap<>();

@@ -78,8 +78,8 @@ final class Discovery {
                 .max(Comparator.comparingLong(Discovery::commitIndex))
                 .orElseThrow();
         SortedMap<Long, URI> servers = new TreeMap<>();
-        reports.forEach((server, report) ->
-                servers.putIfAbsent(report.path(report.has("host") ? "host" : "id").asLong(0), server));
+        reports.forEach((server, report) -> servers.putIfAbsent(
+                report.path(report.has("host") ? "host" : "id").asLong(0), server));
         SortedSet<Long> members = new TreeSet<>();
         for (JsonNode member : freshest.path("members")) {
             boolean departed =

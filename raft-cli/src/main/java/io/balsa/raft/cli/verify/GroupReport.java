@@ -50,7 +50,8 @@ record GroupReport(int group, long index, Verdict result, List<Replica> replicas
                 .filter(id -> !group.servers().containsKey(id))
                 .forEach(id -> replicas.add(new Replica(id, null, "unreachable", silent, List.of(), Map.of())));
         replicas.sort(Comparator.comparingLong(Replica::id));
-        return new GroupReport(group.id(), index, Verdict.worst(replicas.stream().map(GroupReport::verdict)), replicas);
+        return new GroupReport(
+                group.id(), index, Verdict.worst(replicas.stream().map(GroupReport::verdict)), replicas);
     }
 
     /** The digest of this part on more than half of the compared replicas. */
@@ -83,7 +84,8 @@ record GroupReport(int group, long index, Verdict result, List<Replica> replicas
         List<String> outvoted = byMajority.getOrDefault(true, List.of());
         List<String> sentences = new ArrayList<>();
         describe("it differs from the majority in ", outvoted).ifPresent(sentences::add);
-        describe("no majority agrees on ", byMajority.getOrDefault(false, List.of())).ifPresent(sentences::add);
+        describe("no majority agrees on ", byMajority.getOrDefault(false, List.of()))
+                .ifPresent(sentences::add);
         String state = differences.isEmpty() ? AGREES : outvoted.isEmpty() ? DISPUTED : DIFFERS;
         return new Replica(digest.id(), server, state, String.join("; ", sentences), differences, parts);
     }

@@ -52,7 +52,8 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailure {
-        long deadlineNanos = System.nanoTime() + options.timeout(DEFAULT_TIMEOUT).toNanos();
+        long deadlineNanos =
+                System.nanoTime() + options.timeout(DEFAULT_TIMEOUT).toNanos();
         AdminClient client = options.cappedClient(REQUEST_TIMEOUT);
         Discovery discovery = new Discovery(options, client);
         List<GroupReport> groups = compare(discovery.groups(), client, deadlineNanos);

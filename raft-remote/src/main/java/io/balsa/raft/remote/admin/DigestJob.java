@@ -64,7 +64,10 @@ final class DigestJob {
             return Map.of("state", "done", "parts", hash.digest(contents));
         } catch (ExecutionException e) {
             return refusal(Objects.requireNonNullElse(e.getCause(), e));
-        } catch (IOException | InterruptedException | RuntimeException | Error e) { // one huge value can exhaust the heap
+        } catch (IOException
+                | InterruptedException
+                | RuntimeException
+                | Error e) { // one huge value can exhaust the heap
             return failure(e);
         } finally {
             terminated.cancel(false);
@@ -128,7 +131,8 @@ final class DigestJob {
     }
 
     Map<String, @Nullable Object> report(Optional<Map<String, Object>> ended) {
-        Map<String, @Nullable Object> json = new LinkedHashMap<>(ended.orElse(Map.of("state", hashing ? "hashing" : "waiting")));
+        Map<String, @Nullable Object> json =
+                new LinkedHashMap<>(ended.orElse(Map.of("state", hashing ? "hashing" : "waiting")));
         RaftStatus status = node.status(); // after the state, so that it is no older
         json.put("id", node.identity().node().value());
         json.put("index", index);

@@ -85,8 +85,7 @@ class DigestsTest {
         client.digest(server, "hashing", 0);
         client.digest(server, "waiting", 99);
 
-        await().until(
-                        () -> closedViews.get() == 1 && node.metrics().queues().reads() == 0);
+        await().until(() -> closedViews.get() == 1 && node.metrics().queues().reads() == 0);
     }
 
     @Test
