@@ -87,14 +87,19 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <configuration>
-          <artifactSet>
-            <excludes>
-              <exclude>org.rocksdb:rocksdbjni</exclude>
-              <exclude>org.xerial:sqlite-jdbc</exclude>
-            </excludes>
-          </artifactSet>
-        </configuration>
+        <executions>
+          <execution>
+            <id>executable-jar</id>
+            <configuration>
+              <artifactSet>
+                <excludes combine.children="append">
+                  <exclude>org.rocksdb:rocksdbjni</exclude>
+                  <exclude>org.xerial:sqlite-jdbc</exclude>
+                </excludes>
+              </artifactSet>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Jars with native code stay in target/lib: recompressing them would dominate the build. -->
       <plugin>
