@@ -3,6 +3,7 @@ package io.balsa.raft.jackson;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +32,6 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.BeanPropertyWriter;
-import tools.jackson.databind.ser.PropertyWriter;
 
 /**
  * One comparison of a value with its decoded copy. It does not rely on the application's {@code equals}: it reads the properties
@@ -73,6 +73,7 @@ final class RoundTrip {
     private final Consumer<String> warnings;
     private final Deque<String> path = new ArrayDeque<>();
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
+    private final Map<Class<?>, List<BeanPropertyWriter>> properties = new HashMap<>();
     private int depth;
 
     private RoundTrip(ObjectMapper mapper, SerializationContext context, Likeness likeness, Consumer<String> warnings) {
@@ -110,7 +111,7 @@ final class RoundTrip {
     }
 
     private void compare(@Nullable Object value, @Nullable Object copy) {
-        if (value == copy || (value instanceof String && value.equals(copy))) {
+        if (value == copy || ((value instanceof String || value instanceof Long) && value.equals(copy))) {
             return;
         }
         if (value == null || copy == null) {
@@ -134,12 +135,17 @@ final class RoundTrip {
     private void compareMaps(Map<?, ?> map, Map<?, ?> copy) {
         compareContainers(map, copy, map.size(), copy.size());
         depth++;
+        Iterator<? extends Map.Entry<?, ?>> inOrder = copy.entrySet().iterator(); // usually saves the lookups
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-            if (!contains(copy.keySet(), entry.getKey())) {
+            Map.Entry<?, ?> next = inOrder.next();
+            if (Objects.equals(entry.getKey(), next.getKey())) {
+                compare(entry.getValue(), next.getValue());
+            } else if (contains(copy.keySet(), entry.getKey())) {
+                compare(entry.getValue(), copy.get(entry.getKey()));
+            } else {
                 throw difference("has a key that is " + describe(entry.getKey()) + " and would not be found again;"
                         + " declare the keys as strings, numbers, enums or records without their own toString");
             }
-            compare(entry.getValue(), copy.get(entry.getKey()));
         }
         compareEqualElements(map.keySet(), copy.keySet());
         depth--;
@@ -186,9 +192,10 @@ final class RoundTrip {
         boolean losesOrder = (container instanceof SortedMap && !(copy instanceof SortedMap))
                 || (container instanceof SortedSet && !(copy instanceof SortedSet))
                 || (container instanceof LinkedHashSet && !(copy instanceof LinkedHashSet));
-        if (losesOrder && size > 1) {
-            warnings.accept(located("is " + describe(container) + " but would come back as " + describe(copy)
-                    + "; if commands depend on its order, declare it with its class"));
+        boolean losesMethods = container instanceof HashMap && !isOfJdk(container) && isOfJdk(copy);
+        if ((losesOrder && size > 1) || losesMethods) {
+            warn("is " + describe(container) + " but would come back as " + describe(copy) + "; if commands depend on"
+                    + (losesMethods ? " its methods" : " its order") + ", declare it with its class");
         }
     }
 
@@ -210,7 +217,7 @@ final class RoundTrip {
             if (!tree.equals(RoundTrip::compareLeaves, (JsonNode) copy)) {
                 throw changed(value, copy);
             }
-        } else if (value.getClass().isArray() || value.getClass().getName().startsWith("java.")) {
+        } else if (value.getClass().isArray() || isOfJdk(value)) {
             if (!Objects.deepEquals(value, copy) && !isSameWithoutEquals(value, copy)) {
                 throw changed(value, copy);
             }
@@ -234,24 +241,43 @@ final class RoundTrip {
         if (++depth > likeness.maxObjectDepth) {
             throw new Difference("its objects are nested more than " + likeness.maxObjectDepth + " levels deep");
         }
-        Iterator<PropertyWriter> properties =
-                context.findValueSerializer(value.getClass()).properties();
-        if (!properties.hasNext() && !value.equals(copy) && !mapper.writeValueAsString(value).equals(mapper.writeValueAsString(copy))) {
+        List<BeanPropertyWriter> written = properties.computeIfAbsent(value.getClass(), this::propertiesOf);
+        if (written.isEmpty() && !value.equals(copy) && !isSameAsJson(value, copy)) {
             throw changed(value, copy);
         }
         Object earlier = value instanceof Record ? null : copies.put(value, copy);
-        while (properties.hasNext() && earlier != copy) {
-            if (properties.next() instanceof BeanPropertyWriter property && !property.isVirtual()) {
-                if (earlier != null && likeness == Likeness.STATE && isAssignable(property)) {
-                    warnings.accept(located("is " + describe(value) + " that the state holds twice, and would come"
-                            + " back as two objects; if commands change it, hold it once and refer to it by a key"));
-                }
+        if (earlier != copy) { // or else a cycle, which Jackson has restored
+            if (earlier != null && written.stream().anyMatch(RoundTrip::isAssignable)) {
+                warn("is " + describe(value) + " that the state holds twice, and would come back as two objects; if"
+                        + " commands change it, hold it once and refer to it by a key");
+            }
+            for (BeanPropertyWriter property : written) {
                 path.addLast(property.getName());
                 compare(valueOf(property, value), valueOf(property, copy));
                 path.removeLast();
             }
         }
         depth--;
+    }
+
+    /** Empty for a class with a serializer of its own. */
+    private List<BeanPropertyWriter> propertiesOf(Class<?> type) {
+        List<BeanPropertyWriter> written = new ArrayList<>();
+        context.findValueSerializer(type).properties().forEachRemaining(property -> {
+            if (property instanceof BeanPropertyWriter member && !member.isVirtual()) {
+                written.add(member);
+            }
+        });
+        return written;
+    }
+
+    private boolean isSameAsJson(Object value, Object copy) {
+        return mapper.writeValueAsString(value).equals(mapper.writeValueAsString(copy));
+    }
+
+    private static boolean isOfJdk(Object value) {
+        String module = value.getClass().getModule().getName();
+        return module != null && module.startsWith("java.");
     }
 
     private static boolean isAssignable(BeanPropertyWriter property) {
@@ -309,6 +335,12 @@ final class RoundTrip {
             return json.propertyStream().map(entry -> entry.getKey() + ":" + unordered(entry.getValue())).sorted().toList().toString();
         }
         return json.isArray() ? json.valueStream().map(RoundTrip::unordered).sorted().toList().toString() : json.toString();
+    }
+
+    private void warn(String what) {
+        if (likeness == Likeness.STATE) {
+            warnings.accept(located(what));
+        }
     }
 
     private Difference changed(@Nullable Object value, @Nullable Object copy) {

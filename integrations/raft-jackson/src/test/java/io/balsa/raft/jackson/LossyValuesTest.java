@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.balsa.raft.jackson.RoundTrip.Likeness;
 import io.balsa.raft.typed.Codec;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -128,6 +129,7 @@ final class LossyValuesTest {
                 new Case<Account>(new TypeReference<>() {}, new Savings(), "Savings but would come back as"),
                 new Case<Doubling>(new TypeReference<>() {}, new Doubling(1), "in content.amount"),
                 new Case<Random>(new TypeReference<>() {}, new Random(1), "cannot encode"),
+                new Case<Path>(new TypeReference<>() {}, Path.of("relative"), "with another value"),
                 new Case<Optional<Long>>(new TypeReference<>() {}, null, "is null but"),
                 new Case<Collection<Long>>(new TypeReference<>() {}, Set.of(1L), "as a java.util.ArrayList"),
                 new Case<Queue<Long>>(new TypeReference<>() {}, queue, "as a java.util.LinkedList"),
