@@ -233,7 +233,10 @@ final class RoundTrip {
 
     /** Of the JDK's classes without {@code equals}, Jackson writes a few as text. Of a {@code Random} it writes nothing. */
     private static boolean isSameWithoutEquals(Object value, Object copy) {
-        return (value instanceof Number || value instanceof CharSequence || value instanceof AtomicBoolean || value instanceof Pattern)
+        return (value instanceof Number
+                        || value instanceof CharSequence
+                        || value instanceof AtomicBoolean
+                        || value instanceof Pattern)
                 && value.toString().equals(copy.toString());
     }
 
@@ -326,15 +329,22 @@ final class RoundTrip {
 
     /** Pairs the elements of unordered collections. */
     private List<Object> byJson(Collection<?> elements) {
-        return SortedSets.byText(elements, element -> unordered(mapper.valueToTree(element)) + mapper.writeValueAsString(element));
+        return SortedSets.byText(
+                elements, element -> unordered(mapper.valueToTree(element)) + mapper.writeValueAsString(element));
     }
 
     /** A text that ignores the order of nested sets, which the copy need not keep. */
     private static String unordered(JsonNode json) {
         if (json.isObject()) {
-            return json.propertyStream().map(entry -> entry.getKey() + ":" + unordered(entry.getValue())).sorted().toList().toString();
+            return json.propertyStream()
+                    .map(entry -> entry.getKey() + ":" + unordered(entry.getValue()))
+                    .sorted()
+                    .toList()
+                    .toString();
         }
-        return json.isArray() ? json.valueStream().map(RoundTrip::unordered).sorted().toList().toString() : json.toString();
+        return json.isArray()
+                ? json.valueStream().map(RoundTrip::unordered).sorted().toList().toString()
+                : json.toString();
     }
 
     private void warn(String what) {

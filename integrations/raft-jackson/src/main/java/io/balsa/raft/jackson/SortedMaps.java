@@ -53,7 +53,9 @@ final class SortedMaps extends NopAnnotationIntrospector {
         public Map<?, ?> convert(Map<?, ?> map) {
             ObjectWriter writer = Mappers.RESULTS.current().writerFor(type.getKeyType());
             List<Object> keys = new ArrayList<>(SortedSets.byText(map.keySet(), writer::writeValueAsString));
-            if (keys.stream().allMatch(key -> key instanceof Comparable && key.getClass() == keys.get(0).getClass())) {
+            if (keys.stream()
+                    .allMatch(key -> key instanceof Comparable
+                            && key.getClass() == keys.get(0).getClass())) {
                 keys.sort(null); // stable
             }
             IdentityHashMap<Object, Integer> ranks = new IdentityHashMap<>();

@@ -59,8 +59,12 @@ final class LimitsTest {
         }
         Op state = chain;
 
-        assertThatIllegalArgumentException().isThrownBy(() -> validate(nest(129))).withMessageContaining("128 levels");
-        assertThatIllegalArgumentException().isThrownBy(() -> validate(nest(500))).withMessageContaining("nested");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> validate(nest(129)))
+                .withMessageContaining("128 levels");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> validate(nest(500)))
+                .withMessageContaining("nested");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> JacksonCodec.of(Op.class).encode(state))
                 .withMessageContaining("nested");
@@ -81,7 +85,8 @@ final class LimitsTest {
         for (int first = 0; first < 2000; first += 200) {
             Map<String, Integer> colliding = new LinkedHashMap<>();
             for (int i = first; i < first + 200; i++) {
-                colliding.put(Integer.toBinaryString(8192 + i).replace("0", "Ab").replace("1", "BA"), 1);
+                colliding.put(
+                        Integer.toBinaryString(8192 + i).replace("0", "Ab").replace("1", "BA"), 1);
             }
 
             byte[] bytes = PROTOCOL.commands().encode(new Put(colliding));

@@ -111,7 +111,8 @@ final class LossyValuesTest {
         }
     }
 
-    record Sheet(@JsonDeserialize(keyUsing = CellParser.class) Map<Cell, Long> cells) {}
+    record Sheet(
+            @JsonDeserialize(keyUsing = CellParser.class) Map<Cell, Long> cells) {}
 
     record Put(Object document, Collection<String> tags, Optional<String> note) {}
 
@@ -121,7 +122,8 @@ final class LossyValuesTest {
     static Stream<Case<?>> lossy() {
         Queue<Long> queue = new PriorityQueue<>(List.of(2L, 1L));
         return Stream.of(
-                new Case<Object>(new TypeReference<>() {}, 5L, "java.lang.Long but would come back as a java.lang.Integer"),
+                new Case<Object>(
+                        new TypeReference<>() {}, 5L, "java.lang.Long but would come back as a java.lang.Integer"),
                 new Case<Object>(new TypeReference<>() {}, new Point(1, 2), "come back as a java.util.LinkedHashMap"),
                 new Case<Object>(new TypeReference<>() {}, new BigDecimal("0.10"), "come back as a java.lang.Double"),
                 new Case<Object>(new TypeReference<>() {}, Map.of(1, "a"), "would not be found again"),
@@ -198,7 +200,9 @@ final class LossyValuesTest {
                 warnings::add);
 
         assertThat(difference).isEmpty();
-        assertThat(warnings).anyMatch(text -> text.contains("its order")).anyMatch(text -> text.contains("holds twice"));
+        assertThat(warnings)
+                .anyMatch(text -> text.contains("its order"))
+                .anyMatch(text -> text.contains("holds twice"));
     }
 
     @Test

@@ -21,9 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReleasedBytesTest {
 
     /** Computed with that release's jars, in the order of {@link #codecs}. They differ because the JDKs' numbers do. */
-    private static final List<Long> ON_JDK_17 = List.of(1999724945L, 419304778L, 1999724945L, 1999724945L, 1999724945L, 1999724945L);
+    private static final List<Long> ON_JDK_17 =
+            List.of(1999724945L, 419304778L, 1999724945L, 1999724945L, 1999724945L, 1999724945L);
 
-    private static final List<Long> FROM_JDK_19 = List.of(333717540L, 831820467L, 333717540L, 333717540L, 333717540L, 333717540L);
+    private static final List<Long> FROM_JDK_19 =
+            List.of(333717540L, 831820467L, 333717540L, 333717540L, 333717540L, 333717540L);
 
     record Receipt(Map<Name, Long> balances, Optional<String> memo) {}
 
@@ -41,7 +43,8 @@ final class ReleasedBytesTest {
     void everyFactoryWritesTheReleasedBytes(int level) {
         ApplyScope.enter(level);
 
-        List<Long> checksums = codecs().stream().map(ReleasedBytesTest::checksum).toList();
+        List<Long> checksums =
+                codecs().stream().map(ReleasedBytesTest::checksum).toList();
 
         assertThat(checksums).isEqualTo(Runtime.version().feature() < 19 ? ON_JDK_17 : FROM_JDK_19);
     }

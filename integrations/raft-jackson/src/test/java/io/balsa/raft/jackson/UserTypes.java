@@ -105,14 +105,31 @@ final class UserTypes {
             Map<Float, Long> byFloat)
             implements Sample {}
 
-    record RecordKeys(Map<Name, Long> byName, Map<Point, Shape> byPoint, Map<Shape, Long> byShape, Map<Code, Long> byCode)
+    record RecordKeys(
+            Map<Name, Long> byName, Map<Point, Shape> byPoint, Map<Shape, Long> byShape, Map<Code, Long> byCode)
             implements Sample {}
 
     record Document(Object json) implements Sample {}
 
     private static final List<String> FRAGMENTS = List.of(
-            "a", "Z", "0", " ", "\"", "\\", "\\uD800", "\n", "\0", "\u00e9", "\uD800", "\uDC00", "\uD83D\uDE00", "@type",
-            "null", "NaN", "Name[text=a]", "{");
+            "a",
+            "Z",
+            "0",
+            " ",
+            "\"",
+            "\\",
+            "\\uD800",
+            "\n",
+            "\0",
+            "\u00e9",
+            "\uD800",
+            "\uDC00",
+            "\uD83D\uDE00",
+            "@type",
+            "null",
+            "NaN",
+            "Name[text=a]",
+            "{");
     private static final List<Double> DOUBLES =
             List.of(0.0, -0.0, 2e23, 1e23, 2e-3, Double.MIN_VALUE, Double.MAX_VALUE, Double.NaN, -1 / 0.0);
     private static final List<String> ZONES = List.of("UTC", "Z", "+05:45", "Europe/Paris", "America/New_York");
@@ -133,7 +150,11 @@ final class UserTypes {
         leaves.put(boolean.class, random::nextBoolean);
         leaves.put(byte.class, () -> (byte) random.nextInt());
         leaves.put(short.class, () -> (short) random.nextInt());
-        leaves.put(char.class, () -> random.nextBoolean() ? (char) random.nextInt() : text().concat("a").charAt(0));
+        leaves.put(
+                char.class,
+                () -> random.nextBoolean()
+                        ? (char) random.nextInt()
+                        : text().concat("a").charAt(0));
         leaves.put(int.class, random::nextInt);
         leaves.put(long.class, this::number);
         leaves.put(Long.class, this::number);
@@ -270,7 +291,9 @@ final class UserTypes {
 
     /** From 1980 to 2020, for which every JDK has the same zone rules. */
     private ZonedDateTime zoned() {
-        return Instant.ofEpochSecond(315_532_800L + random.nextInt(1_262_304_000), instant().getNano()).atZone(ZoneId.of(oneOf(ZONES)));
+        return Instant.ofEpochSecond(
+                        315_532_800L + random.nextInt(1_262_304_000), instant().getNano())
+                .atZone(ZoneId.of(oneOf(ZONES)));
     }
 
     private <T> T oneOf(List<T> choices) {

@@ -19,7 +19,8 @@ final class ServiceStateMachine<C, R, Q, A> extends RocksStateMachine implements
     /** On the plain adapter, a service would apply commands that were never validated. */
     static void requireWired(Class<?> adapter, RocksCommands commands) {
         if (commands instanceof RocksService && adapter != ServiceStateMachine.class) {
-            throw new IllegalArgumentException("create the state machine of a RocksService with its stateMachine method");
+            throw new IllegalArgumentException(
+                    "create the state machine of a RocksService with its stateMachine method");
         }
     }
 

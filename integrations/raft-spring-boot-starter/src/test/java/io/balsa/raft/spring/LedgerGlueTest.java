@@ -82,8 +82,10 @@ class LedgerGlueTest {
                 var ledger = client.typed(Ledger.PROTOCOL);
 
                 assertThat(ledger.propose(new Deposit("alice", 100)).join()).isTrue();
-                assertThat(ledger.propose(new Transfer("alice", "bob", 30)).join()).isTrue();
-                assertThat(ledger.propose(new Transfer("bob", "alice", 99)).join()).isFalse();
+                assertThat(ledger.propose(new Transfer("alice", "bob", 30)).join())
+                        .isTrue();
+                assertThat(ledger.propose(new Transfer("bob", "alice", 99)).join())
+                        .isFalse();
                 assertThatThrownBy(ledger.propose(new Deposit(null, 1))::join).hasMessageContaining("cannot decode");
 
                 assertThat(ledger.read("alice").join()).isEqualTo(70 * start);

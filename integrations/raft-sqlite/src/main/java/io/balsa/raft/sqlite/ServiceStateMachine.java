@@ -19,7 +19,8 @@ final class ServiceStateMachine<C, R, Q, A> extends SqliteStateMachine implement
     /** On the plain adapter, a service would apply commands that were never validated. */
     static void requireWired(Class<?> adapter, SqliteCommands commands) {
         if (commands instanceof SqliteService && adapter != ServiceStateMachine.class) {
-            throw new IllegalArgumentException("create the state machine of a SqliteService with its stateMachine method");
+            throw new IllegalArgumentException(
+                    "create the state machine of a SqliteService with its stateMachine method");
         }
     }
 
