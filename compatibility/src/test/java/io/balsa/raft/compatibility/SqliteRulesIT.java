@@ -87,8 +87,8 @@ class SqliteRulesIT {
         servers.get(1)
                 .run(
                         "propose",
-                        "INSERT OR IGNORE INTO users (name) VALUES ('" + name + "');"
-                                + " INSERT INTO orders SELECT '" + name + "' WHERE date('now') > '2000'");
+                        "INSERT OR IGNORE INTO users (name) VALUES ('" + name + "');" + " INSERT INTO orders SELECT '"
+                                + name + "' WHERE date('now') > '2000'");
     }
 
     private void lead() throws IOException {

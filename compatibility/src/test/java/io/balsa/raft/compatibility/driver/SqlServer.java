@@ -90,7 +90,8 @@ public final class SqlServer implements SqliteCommands {
                 retry(() -> node.features().activate(new Levels(Integer.parseInt(step[1]), Integer.parseInt(step[2]))));
             case "snapshot" -> retry(() -> node.snapshots().trigger());
             case "expect" -> {
-                String actual = retry(() -> node.read(ReadPolicy.LINEARIZABLE, () -> database.query(db -> value(db, step[1]))));
+                String actual =
+                        retry(() -> node.read(ReadPolicy.LINEARIZABLE, () -> database.query(db -> value(db, step[1]))));
                 if (!actual.equals(step[2])) {
                     throw new IllegalStateException(step[1] + " returned " + actual + ", not " + step[2]);
                 }
@@ -111,7 +112,9 @@ public final class SqlServer implements SqliteCommands {
         long start = System.nanoTime();
         while (true) {
             try {
-                return request.get().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+                return request.get()
+                        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .join();
             } catch (CompletionException e) {
                 if (System.nanoTime() - start > PATIENCE.toNanos()) {
                     throw e;

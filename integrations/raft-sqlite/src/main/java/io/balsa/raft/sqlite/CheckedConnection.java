@@ -37,7 +37,11 @@ final class CheckedConnection implements AutoCloseable {
 
         private static ByteBuffer origin(char kind, long first, long second, byte[] rest) {
             ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Long.BYTES + rest.length);
-            return bytes.put((byte) kind).putLong(first).putLong(second).put(rest).flip();
+            return bytes.put((byte) kind)
+                    .putLong(first)
+                    .putLong(second)
+                    .put(rest)
+                    .flip();
         }
     }
 
@@ -142,7 +146,8 @@ final class CheckedConnection implements AutoCloseable {
         return sql;
     }
 
-    // A table rebuild that fails to switch foreign keys off deletes rows, so every database refuses it once all replicas would.
+    // A table rebuild that fails to switch foreign keys off deletes rows, so every database refuses it once all
+    // replicas would.
     private boolean wouldCascade(Hazard hazard) {
         return rules.foreignKeys()
                 && hazard.name().equals("PRAGMA foreign_keys")
@@ -173,8 +178,9 @@ final class CheckedConnection implements AutoCloseable {
 
     private void onRandom() {
         if (!strictness.isStrict()) {
-            strictness.warn("random() and randomblob() derive from the command, so they are not secret. Nodes of an earlier"
-                    + " release draw other values; if the cluster ever had one, compare the replicas with 'balsa verify'");
+            strictness.warn(
+                    "random() and randomblob() derive from the command, so they are not secret. Nodes of an earlier"
+                            + " release draw other values; if the cluster ever had one, compare the replicas with 'balsa verify'");
         }
     }
 

@@ -215,7 +215,8 @@ final class GuardedConnection extends JDBC4Connection {
         }
     }
 
-    // Each execution is admitted again, because a statement that the application keeps can outlive the rules it was prepared under.
+    // Each execution is admitted again, because a statement that the application keeps can outlive the rules it was
+    // prepared under.
     private final class Prepared extends JDBC4PreparedStatement {
 
         private final Cursor cursor = new Cursor(this, rs);

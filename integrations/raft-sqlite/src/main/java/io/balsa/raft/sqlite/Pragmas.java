@@ -11,16 +11,16 @@ import java.util.Set;
 final class Pragmas {
 
     /** They read replicated data. */
-    private static final Set<String> INSPECTIONS = names(
-            "foreign_key_check foreign_key_list index_info index_list index_xinfo integrity_check quick_check"
+    private static final Set<String> INSPECTIONS =
+            names("foreign_key_check foreign_key_list index_info index_list index_xinfo integrity_check quick_check"
                     + " table_info table_list table_xinfo");
 
     /** They write inside a transaction, like a statement. */
     private static final Set<String> TRANSACTIONAL = names("application_id incremental_vacuum user_version");
 
     /** Their results depend on the file's layout, on batches or on the driver's build. */
-    private static final Set<String> LOCAL = names(
-            "collation_list compile_options data_version database_list freelist_count function_list module_list"
+    private static final Set<String> LOCAL =
+            names("collation_list compile_options data_version database_list freelist_count function_list module_list"
                     + " page_count pragma_list schema_version");
 
     /** They change the file, and not only the connection. */
@@ -34,8 +34,8 @@ final class Pragmas {
             "automatic_index case_sensitive_like foreign_keys full_column_names ignore_check_constraints"
                     + " legacy_alter_table recursive_triggers reverse_unordered_selects short_column_names trusted_schema");
 
-    private static final Set<String> TUNING = names(
-            "analysis_limit auto_vacuum busy_timeout cache_size cache_spill cell_size_check checkpoint_fullfsync"
+    private static final Set<String> TUNING =
+            names("analysis_limit auto_vacuum busy_timeout cache_size cache_spill cell_size_check checkpoint_fullfsync"
                     + " count_changes defer_foreign_keys empty_result_callbacks fullfsync journal_size_limit"
                     + " max_page_count mmap_size read_uncommitted secure_delete shrink_memory temp_store threads"
                     + " wal_autocheckpoint writable_schema");

@@ -65,7 +65,8 @@ final class ReadConnection implements AutoCloseable {
         }
     }
 
-    // The writer has applied them. Without its value a pragma returns the same columns, and SQLite ignores an unknown one.
+    // The writer has applied them. Without its value a pragma returns the same columns, and SQLite ignores an unknown
+    // one.
     private static String withoutFileSettings(String sql) {
         return SqlStatement.split(sql).stream()
                 .map(statement -> !changesFile(statement)
@@ -89,8 +90,9 @@ final class ReadConnection implements AutoCloseable {
         }
         for (SqlStatement statement : SqlStatement.split(sql)) {
             if (Pragmas.changesProcess(statement)) {
-                throw new SQLException("refused: PRAGMA " + statement.pragma()
-                        + " in a query would also change the connection of commands; set it in SqliteCommands.configure");
+                throw new SQLException(
+                        "refused: PRAGMA " + statement.pragma()
+                                + " in a query would also change the connection of commands; set it in SqliteCommands.configure");
             }
             reusable &= READS.contains(statement.token(0)) || Pragmas.isInspection(statement);
         }

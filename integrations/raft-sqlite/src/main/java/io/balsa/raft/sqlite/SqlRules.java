@@ -62,8 +62,8 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
     List<Hazard> check(SqlStatement sql, Scope scope) {
         List<Hazard> hazards = new ArrayList<>();
         if (sql.has(0, "PRAGMA")) {
-            boolean repeatsSetting = sql.pragma().equals("foreign_keys")
-                    && (foreignKeys ? ON : OFF).contains(sql.pragmaValue());
+            boolean repeatsSetting =
+                    sql.pragma().equals("foreign_keys") && (foreignKeys ? ON : OFF).contains(sql.pragmaValue());
             Pragmas.check(sql, scope).filter(hazard -> !repeatsSetting).ifPresent(hazards::add);
             return hazards;
         }
@@ -100,7 +100,8 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
         }
         // Every connection gets the views and triggers of configure, but rows would be lost at a restart.
         boolean table = sql.has(1 + modifiers, "TABLE") || sql.has(2, "TABLE");
-        return hazardIf(scope == Scope.CONFIGURE ? table : scope != Scope.MIGRATION, "CREATE TEMP", Reason.UNREPLICATED);
+        return hazardIf(
+                scope == Scope.CONFIGURE ? table : scope != Scope.MIGRATION, "CREATE TEMP", Reason.UNREPLICATED);
     }
 
     private Optional<Hazard> checkName(SqlStatement sql, int at) {
@@ -149,7 +150,8 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
             return hazardIf(true, "ON CONFLICT ROLLBACK", Reason.TRANSACTION);
         }
         boolean conflict = sql.has(at - 2, "INSERT", "OR") || sql.has(at - 2, "UPDATE", "OR");
-        return hazardIf(conflict && (scope != Scope.MIGRATION || sql.has(0, "CREATE")), "OR ROLLBACK", Reason.TRANSACTION);
+        return hazardIf(
+                conflict && (scope != Scope.MIGRATION || sql.has(0, "CREATE")), "OR ROLLBACK", Reason.TRANSACTION);
     }
 
     static Optional<Hazard> hazardIf(boolean found, String name, Reason reason) {

@@ -43,7 +43,8 @@ final class Strictness {
 
     /** Throws if a strict database cannot have this schema, given the settings of the connection. */
     static void checkSchema(Connection db) throws SQLException {
-        for (Hazard hazard : hazardsInSchema(db, new SqlRules(Set.of(), Sqlite.number(db, "PRAGMA foreign_keys") == 1))) {
+        for (Hazard hazard :
+                hazardsInSchema(db, new SqlRules(Set.of(), Sqlite.number(db, "PRAGMA foreign_keys") == 1))) {
             if (hazard.reason() == Hazard.Reason.DEFERRED) {
                 throw refusal(hazard);
             }
@@ -108,7 +109,8 @@ final class Strictness {
             checkSchema(db);
         }
         for (Hazard hazard : hazardsInSchema(db, rules)) {
-            warn(hazard + (strict ? ". A command that uses it will fail" : ". Replicas can differ if a command uses it"));
+            warn(hazard
+                    + (strict ? ". A command that uses it will fail" : ". Replicas can differ if a command uses it"));
         }
     }
 

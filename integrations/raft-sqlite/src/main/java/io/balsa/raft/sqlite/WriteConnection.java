@@ -137,7 +137,8 @@ final class WriteConnection implements SQLiteCommitListener {
 
     <T> T write(Work<T> work) throws SQLException {
         begin();
-        // Otherwise last_insert_rowid() and changes() would show the previous command, or the records if a batch ended there.
+        // Otherwise last_insert_rowid() and changes() would show the previous command, or the records if a batch ended
+        // there.
         step(zeroRowId);
         step(zeroChanges);
         return run(work);
@@ -170,7 +171,8 @@ final class WriteConnection implements SQLiteCommitListener {
         checked.becomeStrict(seed);
     }
 
-    // An outside reader can hold the write lock for a moment, and SQLite waits for it only if the transaction has not read yet.
+    // An outside reader can hold the write lock for a moment, and SQLite waits for it only if the transaction has not
+    // read yet.
     private void begin() throws SQLException {
         requireIntactTransaction();
         long start = batchThread == null ? System.nanoTime() : 0;
@@ -182,7 +184,8 @@ final class WriteConnection implements SQLiteCommitListener {
                 if (e.getErrorCode() != SQLiteErrorCode.SQLITE_BUSY.code) {
                     throw e;
                 } else if (System.nanoTime() - start >= LOCK_WAIT.toNanos()) {
-                    throw new SQLException("another program has held its write lock for a minute; others may only read", e);
+                    throw new SQLException(
+                            "another program has held its write lock for a minute; others may only read", e);
                 }
                 LockSupport.parkNanos(LOCK_RETRY.toNanos()); // the application has set a short busy_timeout
             }

@@ -136,7 +136,8 @@ final class RandomProgram implements SqliteCommands {
             return "SELECT last_insert_rowid(), changes()";
         }
         StringBuilder sql = new StringBuilder();
-        STATEMENTS.get(random.nextInt(STATEMENTS.size()))
+        STATEMENTS
+                .get(random.nextInt(STATEMENTS.size()))
                 .chars()
                 .forEach(c -> sql.append((char) (c == '#' ? '1' + random.nextInt(7) : c)));
         return sql.toString();

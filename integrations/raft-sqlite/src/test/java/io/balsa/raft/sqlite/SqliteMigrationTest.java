@@ -75,7 +75,8 @@ final class SqliteMigrationTest {
 
     @Test
     void aCrashBeforeTheNextCommitLeavesNoRecordsToResumeFrom() {
-        try (SqliteStateMachine machine = migrating(Map.of(2, db -> update(db, REBUILD))).strict(file())) {
+        try (SqliteStateMachine machine =
+                migrating(Map.of(2, db -> update(db, REBUILD))).strict(file())) {
             machine.levelChanged(1, 2);
         }
 
@@ -136,7 +137,9 @@ final class SqliteMigrationTest {
 
             ApplyScope.enter(2);
             machine.levelChanged(1, 2);
-            assertThat(run(machine, "SELECT count(*) FROM orders")).as("as in earlier releases").isEqualTo("0");
+            assertThat(run(machine, "SELECT count(*) FROM orders"))
+                    .as("as in earlier releases")
+                    .isEqualTo("0");
         } finally {
             ApplyScope.leave();
         }

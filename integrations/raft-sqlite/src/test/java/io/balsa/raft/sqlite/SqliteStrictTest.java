@@ -103,7 +103,9 @@ final class SqliteStrictTest {
 
             for (String line : REFUSED.lines().toList()) {
                 int bar = line.lastIndexOf(" | ");
-                assertThat(run(machine, line.substring(0, bar))).as(line).contains("refused: " + line.substring(bar + 3));
+                assertThat(run(machine, line.substring(0, bar)))
+                        .as(line)
+                        .contains("refused: " + line.substring(bar + 3));
             }
 
             machine.commit(Script.POSITION);
@@ -131,7 +133,8 @@ final class SqliteStrictTest {
         try (Connection plain = Sqlite.connectInMemory()) {
             assertThat(Script.rows(plain, "PRAGMA pragma_list").split(",", -1))
                     .isNotEmpty()
-                    .noneMatch(name -> Pragmas.check(SqlStatement.split("PRAGMA " + name).get(0), Scope.MIGRATION)
+                    .noneMatch(name -> Pragmas.check(
+                                    SqlStatement.split("PRAGMA " + name).get(0), Scope.MIGRATION)
                             .filter(hazard -> hazard.reason() == Hazard.Reason.UNKNOWN)
                             .isPresent());
         }
@@ -179,7 +182,8 @@ final class SqliteStrictTest {
             assertThat(run(machine, "INSERT INTO u VALUES (1)")).contains("refused: unixepoch()");
             assertThat(run(machine, "SELECT * FROM today")).contains("refused: date('now')");
             assertThat(run(machine, "SELECT * FROM busy")).contains("refused: total_changes()");
-            assertThat(run(machine, "INSERT INTO t VALUES (1, 2)\nSELECT * FROM t")).isEqualTo("1,2");
+            assertThat(run(machine, "INSERT INTO t VALUES (1, 2)\nSELECT * FROM t"))
+                    .isEqualTo("1,2");
         }
     }
 
@@ -213,7 +217,8 @@ final class SqliteStrictTest {
         "'', CREATE TABLE t (at DEFAULT CURRENT_TIMESTAMP), CURRENT_TIMESTAMP",
         "'', PRAGMA foreign_keys = ON, PRAGMA foreign_keys"
     })
-    void aHazardInTheSetupStopsOnlyANewDatabaseWhichIsThenInitializedAgain(String settings, String schema, String name) {
+    void aHazardInTheSetupStopsOnlyANewDatabaseWhichIsThenInitializedAgain(
+            String settings, String schema, String name) {
         try (SqliteStateMachine machine = new Script(settings, schema).existing(file())) {
             assertThat(query(machine, "SELECT * FROM pragma_page_size, pragma_encoding"))
                     .isEqualTo("4096,UTF-8");
@@ -235,7 +240,8 @@ final class SqliteStrictTest {
         String schema = "CREATE TABLE t (a, id DEFAULT (randomblob(4)), day AS (date(a)))";
 
         try (SqliteStateMachine machine = new Script(settings, schema).strict(file())) {
-            assertThat(run(machine, "INSERT INTO t (a) VALUES ('2020-01-01 10:00')")).isEmpty();
+            assertThat(run(machine, "INSERT INTO t (a) VALUES ('2020-01-01 10:00')"))
+                    .isEmpty();
             machine.commit(Script.POSITION);
 
             assertThat(query(machine, "SELECT day, length(id) FROM t UNION ALL SELECT * FROM one, pragma_auto_vacuum"))
@@ -258,7 +264,8 @@ final class SqliteStrictTest {
         };
 
         try (SqliteStateMachine machine = application.strict(file())) {
-            assertThat(run(machine, "INSERT INTO t (a) VALUES (1) RETURNING at")).isEqualTo("from the command");
+            assertThat(run(machine, "INSERT INTO t (a) VALUES (1) RETURNING at"))
+                    .isEqualTo("from the command");
         }
     }
 
@@ -278,7 +285,8 @@ final class SqliteStrictTest {
     @Test
     void aStoredStrictDatabaseKeepsItsRulesAndItsRandomValues() throws Exception {
         try (InputStream golden = getClass().getResourceAsStream("/golden/strict-1.hex")) {
-            Files.write(file(), HexFormat.of().parseHex(new String(golden.readAllBytes(), UTF_8).replaceAll("\\s", "")));
+            Files.write(
+                    file(), HexFormat.of().parseHex(new String(golden.readAllBytes(), UTF_8).replaceAll("\\s", "")));
         }
         String marker = "SELECT sql, version, seed FROM sqlite_schema, balsa_strict WHERE name = 'balsa_strict'";
 
