@@ -42,7 +42,7 @@ final class ContentsCapture {
     void closeIfFailed(CompletableFuture<StateContents> read) {
         var unused = read.whenComplete((contents, failure) -> {
             if (failure != null) {
-                var closed = captured.thenAccept(StateContents::close);
+                var unusedClosing = captured.thenAccept(StateContents::close);
             }
         });
     }

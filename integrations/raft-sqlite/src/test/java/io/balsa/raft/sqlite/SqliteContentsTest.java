@@ -3,9 +3,12 @@ package io.balsa.raft.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.balsa.raft.Command;
+import io.balsa.raft.RecordChanges;
 import io.balsa.raft.StateContents;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -13,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -117,10 +121,33 @@ class SqliteContentsTest {
         Map<String, String> before = contents(file);
 
         try (StateContents view = SqliteContents.capture(file)) {
-            create("live", "DELETE FROM plain; DROP TABLE keyed");
+            create("live", "DELETE FROM plain; DROP TABLE keyed; VACUUM");
 
             assertThat(read(view)).isEqualTo(before).isNotEqualTo(contents(file));
         }
+    }
+
+    @Test
+    void aViewOutlivesAReplacementAndTheCloseOfItsDatabase() throws Exception {
+        SqliteStateMachine machine = new SqliteStateMachine(directory.resolve("live"), (db, command) -> {
+            Sqlite.execute(db, "CREATE TABLE t AS SELECT 1");
+            return new byte[0];
+        });
+        StateContents view;
+        try (machine) {
+            machine.open((key, value) -> {});
+            machine.clear();
+            machine.apply(new Command(1, 1, ByteBuffer.allocate(0)));
+            machine.commit(new RecordChanges(true, List.of(), Map.of()));
+            view = machine.captureContents().orElseThrow();
+
+            machine.clear();
+        }
+
+        try (view) {
+            assertThat(read(view)).containsKey("table t");
+        }
+        assertThat(contents(directory.resolve("live"))).doesNotContainKey("table t");
     }
 
     @Test
