@@ -41,6 +41,9 @@ final class RandomTuning {
     private static final StringAppendOperator MERGE = new StringAppendOperator();
     private static final SstPartitionerFixedPrefixFactory PARTITIONER = new SstPartitionerFixedPrefixFactory(1);
 
+    private static final List<CompressionType> COMPRESSIONS = List.of(
+            CompressionType.NO_COMPRESSION, CompressionType.SNAPPY_COMPRESSION, CompressionType.ZLIB_COMPRESSION);
+
     /** Some of their values are refused or invalid; the driver declares the last but does not implement it. */
     private static final Set<String> NOT_BY_REFLECTION = Set.of(
             "setCompactionStyle",
@@ -87,7 +90,7 @@ final class RandomTuning {
                 choice("eager compaction", n -> data.setLevel0FileNumCompactionTrigger(n)),
                 choice("universal", n -> data.setCompactionStyle(CompactionStyle.UNIVERSAL)),
                 choice("ttl", n -> data.setTtl(n).setPeriodicCompactionSeconds(n)),
-                choice("compression", n -> data.setCompressionType(CompressionType.values()[n - 1])),
+                choice("compression", n -> data.setCompressionType(COMPRESSIONS.get(n - 1))),
                 choice("blobs", n -> data.setEnableBlobFiles(true).setMinBlobSize(n << 3)),
                 choice("block cache", n -> tables.setBlockCache(CACHE)),
                 choice("row cache", n -> database.setRowCache(CACHE)),
