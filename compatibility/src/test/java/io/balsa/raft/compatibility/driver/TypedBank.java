@@ -41,6 +41,7 @@ public final class TypedBank extends TypedStateMachine<TypedBank.Deposit, TypedB
      * Runs a single node in the given directory. It checks that its state is the one that the previous run ended with, and then
      * makes a deposit before and after a snapshot.
      */
+    @SuppressWarnings("FloatingPointLiteralPrecision") // JDK 17 prints these with other digits than later ones
     public static void main(String[] args) throws IOException {
         Path expected = Path.of(args[0], "state.txt");
         try (RaftNode node = RaftNode.builder()

@@ -206,6 +206,7 @@ final class LossyValuesTest {
     }
 
     @Test
+    @SuppressWarnings("NullOptional") // applications do pass null
     void aCommandMayChangeTheClassesOfItsNumbersAndCollections() {
         Put sent = new Put(Map.of("n", 5L), new HashSet<>(Set.of("a")), null);
 

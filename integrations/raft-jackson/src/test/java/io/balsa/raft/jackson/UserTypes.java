@@ -89,6 +89,7 @@ final class UserTypes {
     record Containers(List<String> list, Set<Shape> set, SortedSet<Long> sorted, Map<String, List<Shape>> nested)
             implements Sample {}
 
+    @SuppressWarnings("ArrayRecordComponent") // applications declare them
     record Primitives(byte[] bytes, double[] doubles, long[][] grid, char[] chars) implements Sample {}
 
     record Optionals(Optional<String> text, OptionalLong number, Optional<Shape> shape, List<Optional<Point>> list)
@@ -130,6 +131,7 @@ final class UserTypes {
             "NaN",
             "Name[text=a]",
             "{");
+    @SuppressWarnings("FloatingPointLiteralPrecision") // JDK 17 prints these with other digits than later ones
     private static final List<Double> DOUBLES =
             List.of(0.0, -0.0, 2e23, 1e23, 2e-3, Double.MIN_VALUE, Double.MAX_VALUE, Double.NaN, -1 / 0.0);
     private static final List<String> ZONES = List.of("UTC", "Z", "+05:45", "Europe/Paris", "America/New_York");
@@ -290,6 +292,7 @@ final class UserTypes {
     }
 
     /** From 1980 to 2020, for which every JDK has the same zone rules. */
+    @SuppressWarnings("JavaInstantGetSecondsGetNano") // only the fraction is wanted
     private ZonedDateTime zoned() {
         return Instant.ofEpochSecond(
                         315_532_800L + random.nextInt(1_262_304_000), instant().getNano())
