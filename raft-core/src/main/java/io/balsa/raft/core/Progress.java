@@ -44,6 +44,7 @@ final class Progress {
     private long leaseRound; // the same of those answers that promise something
     private long lastExchangeNanos;
     private long storeId; // 0 until it has told
+    private long formerStoreId; // before it was removed and added again; 0 if there is none
     private long storeHeardInRound; // the leader's latest round of heartbeats when it last answered from that store
     private boolean forgetful; // its store is not the one that the membership knows
     private boolean silenceTold;
@@ -129,7 +130,8 @@ final class Progress {
      * @param answeredRound the round of the heartbeat that is answered; 0 if it is something else
      */
     boolean isOfPresentStore(long store, long answeredRound) {
-        return store == 0 || storeId == 0 || store == storeId || answeredRound > storeHeardInRound;
+        boolean isFirst = storeId == 0 && store != formerStoreId;
+        return store == 0 || isFirst || store == storeId || answeredRound > storeHeardInRound;
     }
 
     /**
@@ -218,10 +220,10 @@ final class Progress {
         return leavingTimed && nowNanos - leavesAtNanos >= 0;
     }
 
-    /** It is a member again. */
-    void stay() {
-        leaving = false;
-        leavingTimed = false;
+    /** Replaces the progress of a node that was removed. Late replies from the store that it had then must not count. */
+    void succeed(Progress former, long latestRound) {
+        formerStoreId = former.storeId == 0 ? former.formerStoreId : former.storeId;
+        storeHeardInRound = latestRound;
     }
 
     // --- what it answers ---

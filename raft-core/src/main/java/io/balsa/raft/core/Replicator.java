@@ -47,8 +47,7 @@ final class Replicator {
         for (Member member : membership.members().values()) {
             if (!member.id().equals(core.self())) {
                 Progress follower = followers.computeIfAbsent(member.id(), this::newcomer);
-                follower.stay();
-                follower.isKnownAs(member.storeId());
+                (follower.isLeaving() ? readmit(follower) : follower).isKnownAs(member.storeId());
             }
         }
         for (Progress follower : followers.values()) {
@@ -56,6 +55,14 @@ final class Replicator {
                 follower.leave();
             }
         }
+    }
+
+    /** A removed node may have deleted its store, so nothing that it acknowledged counts when it is added again. */
+    private Progress readmit(Progress former) {
+        Progress follower = newcomer(former.id());
+        follower.succeed(former, latestRound);
+        followers.put(former.id(), follower);
+        return follower;
     }
 
     private Progress newcomer(NodeId id) {

@@ -104,6 +104,26 @@ class LostStoreTest {
     }
 
     @Test
+    @DisplayName("is not promoted by what its lost store acknowledged, if it is added again right after its removal")
+    void startsOverWhenAddedAgain() {
+        TestServer leader = ignorantLeader();
+        commits(leader, 2);
+        answers(leader, nextRound(leader), OLD_STORE);
+        change(leader, begin().remove(THREE));
+        commits(leader, 2);
+        acknowledges(leader, leader.core().lastIndex(), OLD_STORE);
+        change(leader, begin().addVoter(member(3)));
+        commits(leader, 2);
+
+        acknowledges(leader, leader.core().lastIndex(), OLD_STORE);
+        assertThat(voters(leader)).as("after a late acknowledgement").containsExactly(1L, 2L);
+
+        acknowledges(leader, leader.core().lastIndex(), NEW_STORE);
+        assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+        assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE);
+    }
+
+    @Test
     @DisplayName("confirms no read by what the lost one answered")
     void confirmsNoRead() {
         TestServer leader = ignorantLeader();
