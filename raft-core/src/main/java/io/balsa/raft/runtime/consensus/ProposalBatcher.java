@@ -85,10 +85,13 @@ final class ProposalBatcher {
         return List.of();
     }
 
-    /** Keeps these without a deadline, until the next call of {@link #due} or {@link #all}. */
+    /** Keeps these and any waiting batch without a deadline, until the next call of {@link #due} or {@link #all}. */
     void hold(List<Proposal> arrived) {
-        held |= !arrived.isEmpty();
         keep(arrived);
+        held = !waiting.isEmpty();
+        commands = 0;
+        bytes = 0;
+        awaitCompletion(0);
     }
 
     void onAppended(int count, long lastIndex) {

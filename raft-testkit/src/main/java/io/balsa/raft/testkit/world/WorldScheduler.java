@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorldScheduler implements AgentScheduler {
 
+    private static final int MAX_IDLE_CYCLES = 1000;
+
     /** The process whose agents these are. */
     interface Host {
 
@@ -70,6 +72,7 @@ final class WorldScheduler implements AgentScheduler {
         private boolean late; // the cycle waits for the process, which stands still
         private boolean stopped;
         private boolean inCycle;
+        private int idleCycles; // in a row, each with its deadline still due afterwards
 
         Running(Agent agent, FailureHandler onFailure) {
             this.agent = agent;
@@ -147,7 +150,7 @@ final class WorldScheduler implements AgentScheduler {
             }
             inCycle = true;
             try {
-                agent.doWork();
+                checkProgress(agent.doWork());
             } catch (RuntimeException | AssertionError e) {
                 fail(e);
                 return;
@@ -159,6 +162,14 @@ final class WorldScheduler implements AgentScheduler {
             }
             if (!stopped && !dead) {
                 setAlarm();
+            }
+        }
+
+        /** A real thread would spin, and the run would advance by a nanosecond per cycle. */
+        private void checkProgress(int work) {
+            idleCycles = work == 0 && agent.nanosToDeadline() <= 0 ? idleCycles + 1 : 0;
+            if (idleCycles > MAX_IDLE_CYCLES) {
+                throw new AssertionError("the " + agent.name() + " agent spins on a deadline that has passed");
             }
         }
 
