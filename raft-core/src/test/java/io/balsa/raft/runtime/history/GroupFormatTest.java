@@ -48,7 +48,8 @@ final class GroupFormatTest {
         GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolled());
         String hex = "0202" + "00000003" + STATE_HEX.substring(12);
 
-        assertThat(HexFormat.of().formatHex(three.byFirstLeader(STATE).encode())).isEqualTo(hex);
+        assertThat(HexFormat.of().formatHex(three.byFirstLeader(STATE).encode()))
+                .isEqualTo(hex);
         assertThat(GroupState.decode(bytes(hex))).isEqualTo(three.byFirstLeader(STATE));
         assertThat(three.byFirstLeader(STATE).confirm()).isEqualTo(three.confirm());
         assertThat(three.byFirstLeader(three)).isEqualTo(three);
