@@ -53,6 +53,7 @@ public final class JacksonCodec<T> implements Codec<T> {
     private final ObjectReader reader;
     private final ObjectWriter writer;
     private final ObjectWriter originalWriter;
+    private final ObjectWriter snapshotWriter;
     private final @Nullable Likeness required;
     private final AtomicBoolean warned = new AtomicBoolean();
 
@@ -63,6 +64,7 @@ public final class JacksonCodec<T> implements Codec<T> {
         reader = mapper.readerFor(resolved);
         writer = mapper.writerFor(resolved);
         originalWriter = mappers.original().writerFor(resolved);
+        snapshotWriter = mappers.snapshots().writerFor(resolved);
         this.required = required;
     }
 
@@ -85,7 +87,10 @@ public final class JacksonCodec<T> implements Codec<T> {
                 new JacksonCodec<>(Mappers.QUERY_RESULTS, queryResults, null));
     }
 
-    /** A codec for trusted values, such as the state. It allows nulls, keeps the order of maps and has no size limits. */
+    /**
+     * A codec for trusted values, such as the state. It allows nulls, keeps the order of maps and has no size limits. It leaves out
+     * empty optional components only inside {@code StateMachine.snapshot}, so that stored keys keep their bytes.
+     */
     public static <T> Codec<T> of(Class<T> type) {
         return new JacksonCodec<>(Mappers.VALUES, type, Likeness.STATE);
     }
@@ -110,7 +115,7 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private static <T> Codec<T> on(ObjectMapper mapper, Type type) {
         return Mappers.isOurs(mapper)
-                ? new JacksonCodec<>(Mappers.basedOn(mapper), type, Likeness.STATE)
+                ? new JacksonCodec<>(Mappers.forValues(mapper), type, Likeness.STATE)
                 : new JacksonCodec<>(new Mappers(mapper, mapper), type, null);
     }
 
@@ -122,10 +127,10 @@ public final class JacksonCodec<T> implements Codec<T> {
     @Override
     public byte[] encode(T value) {
         int level = ApplyScope.libraryLevel();
-        if (level != ApplyScope.OUTSIDE) {
+        if (level > ApplyScope.OUTSIDE) {
             return write(level < CURRENT_LEVEL ? originalWriter : writer, value);
         }
-        byte[] bytes = write(writer, value);
+        byte[] bytes = write(level == ApplyScope.SNAPSHOT ? snapshotWriter : writer, value);
         if (required == null || value == null) {
             return bytes;
         }

@@ -18,13 +18,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * The two mappers of one kind of value. Both read the same, and a reader must never change the meaning of bytes that it once
+ * The mappers of one kind of value. All read the same, and a reader must never change the meaning of bytes that it once
  * accepted, because logs are replayed.
  *
  * @param original writes the bytes of library levels 1 and 2, which must never change
  * @param current writes the bytes of later levels
+ * @param snapshots writes while a snapshot is captured
  */
-record Mappers(ObjectMapper original, ObjectMapper current) {
+record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapshots) {
 
     static {
         requireAnnotations();
@@ -50,7 +51,7 @@ record Mappers(ObjectMapper original, ObjectMapper current) {
                     StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
 
-    static final Mappers VALUES = basedOn(builder().build());
+    static final Mappers VALUES = forValues(builder().build());
 
     static final Mappers REQUESTS = basedOn(builderOn(LIMITED)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
@@ -61,6 +62,10 @@ record Mappers(ObjectMapper original, ObjectMapper current) {
     /** Clients ignore unknown properties, so empty ones need not be left out. */
     static final Mappers QUERY_RESULTS = new Mappers(
             resultsBuilder().build(), withStableText(resultsBuilder().build()));
+
+    Mappers(ObjectMapper original, ObjectMapper current) {
+        this(original, current, current);
+    }
 
     private static void requireAnnotations() {
         try {
@@ -79,7 +84,13 @@ record Mappers(ObjectMapper original, ObjectMapper current) {
                 .anyMatch(SealedTypes.class::isInstance);
     }
 
-    static Mappers basedOn(ObjectMapper original) {
+    /** A value may be a stored key, which must be found again. So only snapshots leave its empty components out. */
+    static Mappers forValues(ObjectMapper original) {
+        ObjectMapper current = withStableText(original);
+        return new Mappers(original, current, withIntrospector(current, new EmptyOptionals()));
+    }
+
+    private static Mappers basedOn(ObjectMapper original) {
         return new Mappers(original, withIntrospector(withStableText(original), new EmptyOptionals()));
     }
 

@@ -1,16 +1,28 @@
 package io.balsa.raft.jackson;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two releases of an application, of which the later adds optional components, as the tutorial describes. */
 final class AddedComponentTest {
@@ -42,9 +54,44 @@ final class AddedComponentTest {
     }
 
     @Test
+    void aSnapshotLeavesThemOutWhileTheyAreEmpty(@TempDir Path directory) throws Exception {
+        New state = new New("ann", Optional.empty(), OptionalLong.empty());
+        StateMachine machine = JacksonCodec.protocol(String.class, String.class, String.class, String.class)
+                .stateMachine(state, JacksonCodec.of(New.class), (current, command) -> "", (current, query) -> "");
+        Path backup = directory.resolve("backup");
+
+        try (RaftNode node = RaftNode.builder()
+                .cluster("c")
+                .id(1)
+                .member(1, "one")
+                .stateMachine(machine)
+                .storage(new MemoryStorage())
+                .transport(new LocalNetwork(1).transport())
+                .build()) {
+            node.start();
+            node.snapshots().backup(1, backup).get(30, TimeUnit.SECONDS);
+        }
+
+        assertThat(Files.readString(backup, ISO_8859_1)).contains("{\"account\":\"ann\"}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ApplyScope.OUTSIDE, 2, 3})
+    void aStoredKeyKeepsItsBytes(int level) {
+        ApplyScope.enter(level);
+        try {
+            assertThat(JacksonCodec.of(New.class).encode(new New("ann", Optional.empty(), OptionalLong.empty())))
+                    .asString(UTF_8)
+                    .isEqualTo("{\"account\":\"ann\",\"memo\":null,\"limit\":null}");
+        } finally {
+            ApplyScope.leave();
+        }
+    }
+
+    @Test
     void anEmptyValueIsStillWrittenWhereAMissingOneCouldNotBeRead() {
-        byte[] explicit = JacksonCodec.of(Explicit.class).encode(new Explicit(Optional.empty(), Optional.empty()));
-        byte[] fields = JacksonCodec.of(Fields.class).encode(new Fields());
+        byte[] explicit = codecs(Explicit.class).get(0).encode(new Explicit(Optional.empty(), Optional.empty()));
+        byte[] fields = codecs(Fields.class).get(0).encode(new Fields());
 
         assertThat(explicit).asString(UTF_8).isEqualTo("{\"always\":null,\"required\":null}");
         assertThat(fields).asString(UTF_8).isEqualTo("{\"memo\":null}");
@@ -52,6 +99,6 @@ final class AddedComponentTest {
 
     private static <T> List<Codec<T>> codecs(Class<T> type) {
         Protocol<T, T, T, T> protocol = JacksonCodec.protocol(type, type, type, type);
-        return List.of(protocol.commands(), protocol.results(), protocol.queries(), JacksonCodec.of(type));
+        return List.of(protocol.commands(), protocol.results(), protocol.queries());
     }
 }

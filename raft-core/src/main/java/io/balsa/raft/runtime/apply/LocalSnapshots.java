@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.StateSnapshots;
+import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,7 +117,7 @@ public final class LocalSnapshots {
         List<SnapshotContent.Captured> sections;
         try {
             sections = library.capture();
-            view = StateSnapshots.capture(stateMachine, library.levels());
+            view = capture();
         } catch (RuntimeException | Error e) {
             failed(future, new IllegalStateException("the state machine could not be captured: " + e, e));
             if (e instanceof Error error) {
@@ -149,6 +150,15 @@ public final class LocalSnapshots {
                 }),
                 trigger.trailingEntries(),
                 backup.map(file -> new ExportSink(publisher.cluster(), label, file, future::isDone))));
+    }
+
+    private Optional<SnapshotWriter> capture() {
+        ApplyScope.enter(ApplyScope.SNAPSHOT);
+        try {
+            return StateSnapshots.capture(stateMachine, library.levels());
+        } finally {
+            ApplyScope.leave();
+        }
     }
 
     private void failed(CompletableFuture<?> future, Exception failure) {

@@ -9,12 +9,15 @@ public final class ApplyScope {
     /** The level of a thread that is not applying an entry. */
     public static final int OUTSIDE = 0;
 
+    /** In place of a level: the thread is capturing a snapshot. */
+    public static final int SNAPSHOT = -1;
+
     // An array, so that a pool's thread keeps no class of this library loaded.
     private static final ThreadLocal<int[]> LEVEL = ThreadLocal.withInitial(() -> new int[] {OUTSIDE});
 
     private ApplyScope() {}
 
-    /** The library level at the entry that this thread is applying, or {@link #OUTSIDE}. */
+    /** The library level at the entry that this thread is applying, {@link #SNAPSHOT} or {@link #OUTSIDE}. */
     public static int libraryLevel() {
         return LEVEL.get()[0];
     }
