@@ -6,6 +6,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.rocksdb.RocksBatch;
+import io.balsa.raft.rocksdb.RocksCommands;
 import io.balsa.raft.rocksdb.RocksStateMachine;
 import io.balsa.raft.rocksdb.RocksView;
 import io.balsa.raft.sqlite.SqliteCommands;
@@ -18,10 +19,15 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -40,7 +46,7 @@ final class Counters {
             machine = sqlite;
             reader = name -> sqlite.query(connection -> select(connection, name));
         } else if (database == Database.ROCKSDB) {
-            RocksStateMachine rocks = new RocksStateMachine(path, this::incrementInRocks);
+            RocksStateMachine rocks = new RocksStateMachine(path, new InRocks());
             machine = rocks;
             reader = name -> rocks.query(view -> get(view, name.getBytes(UTF_8)));
         } else {
@@ -68,10 +74,26 @@ final class Counters {
         return Long.toString(value).getBytes(UTF_8);
     }
 
-    private byte[] incrementInRocks(RocksBatch batch, Command command) throws RocksDBException {
-        byte[] value = result(get(batch, command.data()) + 1);
-        batch.put(command.data(), value);
-        return value;
+    /** Reads through a scan that stays within its prefix, whose result every release must agree on. */
+    private final class InRocks implements RocksCommands {
+
+        @Override
+        public void configure(DBOptions database, ColumnFamilyOptions data) {
+            data.useCappedPrefixExtractor(2).setMemtablePrefixBloomSizeRatio(0.001);
+            data.setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(new BloomFilter(10)));
+        }
+
+        @Override
+        public byte[] apply(RocksBatch batch, Command command) throws RocksDBException {
+            long[] previous = {0};
+            batch.scan(command.data(), (key, value) -> {
+                previous[0] = Arrays.equals(key, command.data()) ? Long.parseLong(new String(value, UTF_8)) : 0;
+                return false;
+            });
+            byte[] value = result(previous[0] + 1);
+            batch.put(command.data(), value);
+            return value;
+        }
     }
 
     private static long get(RocksView view, byte[] name) throws RocksDBException {
