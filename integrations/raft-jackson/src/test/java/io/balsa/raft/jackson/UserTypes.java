@@ -131,9 +131,11 @@ final class UserTypes {
             "NaN",
             "Name[text=a]",
             "{");
+
     @SuppressWarnings("FloatingPointLiteralPrecision") // JDK 17 prints these with other digits than later ones
     private static final List<Double> DOUBLES =
             List.of(0.0, -0.0, 2e23, 1e23, 2e-3, Double.MIN_VALUE, Double.MAX_VALUE, Double.NaN, -1 / 0.0);
+
     private static final List<String> ZONES = List.of("UTC", "Z", "+05:45", "Europe/Paris", "America/New_York");
 
     private final Random random;
