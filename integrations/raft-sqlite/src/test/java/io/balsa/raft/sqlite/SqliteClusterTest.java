@@ -4,13 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Applied;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.testkit.junit.RaftCluster;
+import io.balsa.raft.transport.LocalNetwork;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,11 +34,11 @@ final class SqliteClusterTest {
     @TempDir
     private static Path directory;
 
-    private final AtomicInteger files = new AtomicInteger();
+    private static final AtomicInteger FILES = new AtomicInteger();
 
     @RegisterExtension
     private final RaftCluster<SqliteStateMachine> cluster = RaftCluster.of(
-                    3, () -> new SqliteStateMachine(directory.resolve(files.incrementAndGet() + ".db"), APPLICATION))
+                    3, () -> new SqliteStateMachine(directory.resolve(FILES.incrementAndGet() + ".db"), APPLICATION))
             .customize(node -> node.applicationLevels(1, 2));
 
     @Test
@@ -48,6 +54,35 @@ final class SqliteClusterTest {
 
         assertThat(contents(cluster.leader()).split(",", -1)).hasSize(8).doesNotHaveDuplicates();
         assertThat(cluster.followers()).map(this::contents).containsOnly(contents(cluster.leader()));
+    }
+
+    @Test
+    void aCommandThatIsProposedAtTheFirstElectionIsAlreadyStrict() {
+        LocalNetwork network = new LocalNetwork(1);
+        List<RaftNode> nodes = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> RaftNode.builder()
+                        .cluster("first")
+                        .id(id)
+                        .member(1, "one")
+                        .member(2, "two")
+                        .member(3, "three")
+                        .stateMachine(new SqliteStateMachine(directory.resolve("first-" + id + ".db"), APPLICATION))
+                        .storage(new MemoryStorage())
+                        .transport(network.transport())
+                        .build())
+                .toList();
+        try {
+            nodes.forEach(RaftNode::start);
+
+            CompletableFuture<Applied> first = nodes.get(0)
+                    .awaitLeader()
+                    .thenCompose(leader ->
+                            nodes.get((int) leader.id().value() - 1).propose("SELECT current_date".getBytes(UTF_8)));
+
+            assertThat(first.join().result()).asString(UTF_8).contains("refused: CURRENT_DATE");
+        } finally {
+            nodes.forEach(RaftNode::close);
+        }
     }
 
     private String propose(String sql) {

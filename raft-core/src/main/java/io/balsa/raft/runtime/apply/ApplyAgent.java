@@ -199,6 +199,10 @@ public final class ApplyAgent extends AbstractAgent {
         wake();
     }
 
+    public boolean hasDatabase() {
+        return database != null;
+    }
+
     /** Requests a snapshot. */
     public void snapshot(Optional<Path> backup, CompletableFuture<SnapshotInfo> future) {
         execute(() -> quarantine

@@ -78,7 +78,7 @@ public final class FeatureCoordinator {
     private @Nullable LevelSurvey automatic;
     private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
     private long surveyedTerm; // in which the first round of the automatic survey has ended
-    private boolean holdsOpen;
+    private boolean holdsForLevel;
     private long nextAutomaticNanos;
     private long lastNonce;
     private volatile boolean hasWork;
@@ -148,19 +148,21 @@ public final class FeatureCoordinator {
 
     /**
      * Whether these proposals, and all that were held before, must wait. A session that is opened before a new cluster has raised its
-     * level gets an id that other histories also give out, so it waits for the first round of the survey.
+     * level gets an id that other histories also give out, so it waits for the first round of the survey. So do a database's commands,
+     * which would otherwise escape the rules of a new database (ADR 90).
      */
     boolean holds(List<Proposal> arrived) {
         boolean awaitsSurvey =
                 surveyedTerm != core.currentTerm() && core.role() == RaftRole.LEADER && isNewCluster(log.latest());
         boolean awaitsHistory = holdsProposals();
-        holdsOpen = (awaitsHistory || awaitsSurvey)
-                && (holdsOpen || arrived.stream().anyMatch(FeatureCoordinator::opensSession));
-        return awaitsHistory || holdsOpen;
+        holdsForLevel = (awaitsHistory || awaitsSurvey)
+                && (holdsForLevel || arrived.stream().anyMatch(this::needsLevel));
+        return awaitsHistory || holdsForLevel;
     }
 
-    private static boolean opensSession(Proposal proposal) {
-        return proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command());
+    private boolean needsLevel(Proposal proposal) {
+        return apply.hasDatabase()
+                || (proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command()));
     }
 
     /** Until the history id is committed a leader appends no command, so a log with a command has a final id. */
@@ -287,8 +289,8 @@ public final class FeatureCoordinator {
         survey.poll(nowNanos);
         if (survey.isComplete() || survey.isRetrying()) {
             surveyedTerm = core.currentTerm();
-            hasWork |= holdsOpen; // the next cycle releases it
-            holdsOpen = false;
+            hasWork |= holdsForLevel; // the next cycle releases it
+            holdsForLevel = false;
         }
         if (!survey.isComplete()) {
             return Optional.empty();
