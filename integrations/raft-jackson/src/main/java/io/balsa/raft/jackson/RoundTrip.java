@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,9 @@ final class RoundTrip {
         if (!comparatorOf(container).equals(comparatorOf(copy))) {
             throw difference("would lose its comparator; make the elements Comparable instead");
         }
+        if (isAccessOrdered(container)) {
+            throw difference("would lose its access order; declare a subclass whose constructor sets it");
+        }
         boolean losesOrder = (container instanceof SortedMap && !(copy instanceof SortedMap))
                 || (container instanceof SortedSet && !(copy instanceof SortedSet))
                 || (container instanceof LinkedHashSet && !(copy instanceof LinkedHashSet));
@@ -197,6 +201,20 @@ final class RoundTrip {
             warn("is " + describe(container) + " but would come back as " + describe(copy) + "; if commands depend on"
                     + (losesMethods ? " its methods" : " its order") + ", declare it with its class");
         }
+    }
+
+    /** The JDK has no getter for the mode, but a clone keeps it. */
+    @SuppressWarnings("unchecked") // the clone is emptied first
+    private static boolean isAccessOrdered(Object container) {
+        if (container.getClass() != LinkedHashMap.class) {
+            return false;
+        }
+        Map<Integer, Integer> probe = (Map<Integer, Integer>) ((LinkedHashMap<?, ?>) container).clone();
+        probe.clear();
+        probe.put(1, 1);
+        probe.put(2, 2);
+        probe.put(1, 3);
+        return probe.keySet().iterator().next() == 2;
     }
 
     private void compareInOrder(Collection<?> elements, Collection<?> copy) {

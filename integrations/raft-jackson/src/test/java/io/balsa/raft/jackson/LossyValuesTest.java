@@ -139,6 +139,8 @@ final class LossyValuesTest {
                 new Case<Map<byte[], Long>>(new TypeReference<>() {}, Map.of(new byte[1], 1L), "not be found"),
                 new Case<Map<String, Long>>(
                         new TypeReference<>() {}, new TreeMap<>(String.CASE_INSENSITIVE_ORDER), "lose its comparator"),
+                new Case<Map<String, Long>>(
+                        new TypeReference<>() {}, new LinkedHashMap<>(16, 0.75f, true), "lose its access order"),
                 new Case<TreeSet<Long>>(
                         new TypeReference<>() {}, new TreeSet<>(Comparator.reverseOrder()), "lose its comparator"));
     }
