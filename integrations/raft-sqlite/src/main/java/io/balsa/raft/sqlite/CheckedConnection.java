@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -88,8 +89,12 @@ final class CheckedConnection implements AutoCloseable {
         strictness.reviewSchema(db, rules);
     }
 
+    /** A schema that earlier commands created is in the log, so refusing it would stop every node for good. */
     void becomeStrict(long seed) throws SQLException {
-        if (!strictness.isStrict()) {
+        Optional<Hazard> fatal = Strictness.fatalInSchema(db);
+        if (fatal.isPresent()) {
+            strictness.warn("it does not become strict, because " + fatal.get());
+        } else if (!strictness.isStrict()) {
             Strictness.mark(db, seed);
             strictness.load(db);
             functions.refuseTheRest();

@@ -35,13 +35,12 @@ final class SqliteContents implements StateContents {
             WHERE sql IS NOT NULL AND name <> 'balsa_records' AND name NOT GLOB 'sqlite_*' ORDER BY type, name""";
     private static final String VERSIONS = "SELECT * FROM pragma_user_version, pragma_application_id";
 
-    // The indexes of full-text tables depend on where transactions ended, and the nodes of an R-tree on the page size.
-    // So
-    // only the text of the former is read, from its shadow table, and the latter is read through its virtual table.
+    // The indexes of full-text tables depend on where transactions ended, so only their text and the sizes
+    // of their rows are read. An R-tree's nodes depend on the page size, so it is read as a virtual table.
     private static final String TABLES = """
             SELECT name FROM pragma_table_list AS t WHERE schema = 'main' AND CASE type
                 WHEN 'table' THEN name = 'sqlite_sequence' OR (name <> 'balsa_records' AND name NOT GLOB 'sqlite_*')
-                WHEN 'shadow' THEN name GLOB '*_content'
+                WHEN 'shadow' THEN name GLOB '*_content' OR name GLOB '*_docsize'
                 WHEN 'virtual' THEN EXISTS (
                     SELECT 1 FROM pragma_table_list WHERE type = 'shadow' AND name = t.name || '_node')
                 END ORDER BY name""";

@@ -41,14 +41,13 @@ final class Strictness {
         }
     }
 
-    /** Throws if a strict database cannot have this schema, given the settings of the connection. */
-    static void checkSchema(Connection db) throws SQLException {
-        for (Hazard hazard :
-                hazardsInSchema(db, new SqlRules(Set.of(), Sqlite.number(db, "PRAGMA foreign_keys") == 1))) {
-            if (hazard.reason() == Hazard.Reason.DEFERRED) {
-                throw refusal(hazard);
-            }
-        }
+    /** What a strict database cannot have in its schema, because no command could catch the failure that it causes. */
+    static Optional<Hazard> fatalInSchema(Connection db) throws SQLException {
+        SqlRules rules = new SqlRules(Set.of(), Sqlite.number(db, "PRAGMA foreign_keys") == 1);
+        return hazardsInSchema(db, rules).stream()
+                .filter(hazard ->
+                        hazard.reason() == Hazard.Reason.DEFERRED || hazard.reason() == Hazard.Reason.TRANSACTION)
+                .findFirst();
     }
 
     static SQLException refusal(Hazard hazard) {
@@ -105,8 +104,9 @@ final class Strictness {
 
     /** Logs what the schema could do when a statement uses it. */
     void reviewSchema(Connection db, SqlRules rules) throws SQLException {
-        if (strict) {
-            checkSchema(db);
+        Optional<Hazard> fatal = strict ? fatalInSchema(db) : Optional.empty();
+        if (fatal.isPresent()) {
+            throw refusal(fatal.get());
         }
         for (Hazard hazard : hazardsInSchema(db, rules)) {
             warn(hazard

@@ -137,8 +137,7 @@ final class WriteConnection implements SQLiteCommitListener {
 
     <T> T write(Work<T> work) throws SQLException {
         begin();
-        // Otherwise last_insert_rowid() and changes() would show the previous command, or the records if a batch ended
-        // there.
+        // Otherwise last_insert_rowid() and changes() would depend on where the previous batch ended.
         step(zeroRowId);
         step(zeroChanges);
         return run(work);
@@ -214,7 +213,8 @@ final class WriteConnection implements SQLiteCommitListener {
     private void requireIntactTransaction() throws SQLException {
         if (committed || rolledBack || db.getAutoCommit()) {
             throw new SQLException("application code ended the transaction, or caught an error that did;"
-                    + " use a savepoint to undo a command, and let I/O errors propagate");
+                    + " use a savepoint to undo a command, avoid ON CONFLICT ROLLBACK and RAISE(ROLLBACK) in the"
+                    + " schema, and let I/O errors propagate");
         }
     }
 

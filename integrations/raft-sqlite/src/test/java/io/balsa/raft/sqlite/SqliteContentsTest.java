@@ -37,6 +37,7 @@ class SqliteContentsTest {
             CREATE INDEX covering ON keyed (v);
             CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT);
             CREATE VIRTUAL TABLE notes USING fts5(body);
+            CREATE VIRTUAL TABLE terms USING fts5(body, content='');
             CREATE VIRTUAL TABLE boxes USING rtree(id, low, high);
             """;
     private static final String ROWS = """
@@ -46,6 +47,7 @@ class SqliteContentsTest {
             INSERT INTO counted DEFAULT VALUES;
             INSERT INTO notes VALUES ('first note');
             INSERT INTO notes VALUES ('second note');
+            INSERT INTO terms (rowid, body) VALUES (4, 'only indexed');
             INSERT INTO boxes VALUES (2, 0, 1), (1, 5, 6);
             """;
 
@@ -70,6 +72,8 @@ class SqliteContentsTest {
                         "table counted",
                         "table sqlite_sequence",
                         "table notes_content",
+                        "table notes_docsize",
+                        "table terms_docsize",
                         "table boxes");
     }
 
@@ -83,7 +87,8 @@ class SqliteContentsTest {
             UPDATE "odd "" name" SET _rowid_ = 5 WHERE v = 2          | table odd " name
             DELETE FROM keyed WHERE v = 2                             | table keyed
             UPDATE sqlite_sequence SET seq = 9                        | table sqlite_sequence
-            UPDATE notes SET body = 'other' WHERE rowid = 1           | table notes_content
+            UPDATE notes SET body = 'other text' WHERE rowid = 1      | table notes_content
+            INSERT INTO terms (terms) VALUES ('delete-all')           | table terms_docsize
             UPDATE boxes SET high = 9 WHERE id = 1                    | table boxes
             DROP INDEX covering                                       | schema
             CREATE VIEW seen AS SELECT 1                              | schema

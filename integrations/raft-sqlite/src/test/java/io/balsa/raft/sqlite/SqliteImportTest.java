@@ -150,6 +150,15 @@ final class SqliteImportTest {
     }
 
     @Test
+    void refusesASchemaThatWouldRollBackABatch() throws Exception {
+        create("CREATE TABLE notes (id UNIQUE ON CONFLICT ROLLBACK)");
+
+        assertThatThrownBy(() ->
+                        SqliteImport.of(source, (db, command) -> new byte[0]).writeBackup("shop", backup))
+                .hasMessageContaining("ON CONFLICT ROLLBACK in table notes");
+    }
+
+    @Test
     void refusesAnIndexThatContradictsItsTable() throws Exception {
         create(
                 "CREATE TABLE t (x, y)",

@@ -114,6 +114,23 @@ final class SqliteStrictTest {
     }
 
     @Test
+    void aSchemaThatEarlierCommandsCreatedDoesNotStopTheNode() {
+        List<String> clauses = List.of("REFERENCES t DEFERRABLE INITIALLY DEFERRED", "UNIQUE ON CONFLICT ROLLBACK");
+        for (String clause : clauses) {
+            try (SqliteStateMachine machine = PLAIN.existing(directory.resolve(clauses.indexOf(clause) + ".db"))) {
+                run(machine, "CREATE TABLE early (a " + clause + ")");
+
+                machine.bootstrapped(42);
+                machine.commit(Script.POSITION);
+
+                assertThat(query(machine, "SELECT name FROM sqlite_schema"))
+                        .contains("early")
+                        .doesNotContain("balsa_strict");
+            }
+        }
+    }
+
+    @Test
     void computesEverythingElseAsSqliteDoes() throws SQLException {
         try (SqliteStateMachine machine = PLAIN.strict(file());
                 Connection plain = Sqlite.connectInMemory()) {
