@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /** A node whose application uses SQL that a strict database refuses. Its commands are SQL, and it records those that fail. */
 public final class SqlServer implements SqliteCommands {
@@ -77,7 +78,7 @@ public final class SqlServer implements SqliteCommands {
                 System.out.println("ok");
             }
         } catch (RuntimeException e) {
-            e.printStackTrace();
+            LoggerFactory.getLogger(SqlServer.class).error("Failed", e);
         }
         Runtime.getRuntime().halt(1);
     }

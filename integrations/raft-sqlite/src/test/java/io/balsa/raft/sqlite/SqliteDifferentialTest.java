@@ -46,6 +46,7 @@ final class SqliteDifferentialTest {
     /** An entry with what plain SQLite made of it. It raises the level if that is not 0. */
     private record Entry(Command command, int level, String result, String contents) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // snapshots are never compared
     private record Snapshot(int position, byte[] bytes) {}
 
     @TempDir
