@@ -2,6 +2,8 @@ package io.balsa.raft.examples.kvstore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
@@ -127,7 +129,20 @@ class CompatibilityIT {
     @Test
     @DisplayName("replaces it node by node under writes, with an old and a new leader, and can be rolled back")
     void rollingUpgradeWithTls() throws Exception {
+        assumeTrue(isFirstRelease(), "RollingUpgradeIT and the soak cover the later releases");
         rollingUpgrade("https");
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("replaces a later release node by node with TLS")
+    void rollingUpgradeOfALaterReleaseWithTls() throws Exception {
+        assumeFalse(isFirstRelease());
+        rollingUpgrade("https");
+    }
+
+    private boolean isFirstRelease() {
+        return releasedJars().findFirst().orElseThrow().equals(oldJar);
     }
 
     @Test
@@ -172,6 +187,7 @@ class CompatibilityIT {
     }
 
     @Test
+    @Tag("soak")
     @DisplayName("bootstraps a cluster that a node of that version joins late and leads")
     void mixedBootstrap() throws Exception {
         createCluster(NODES.size());
