@@ -22,7 +22,7 @@ import java.util.function.BinaryOperator;
 import tools.jackson.databind.JsonNode;
 
 /** The running hosts of one cluster: those in {@code --cluster}, and those that they lead to. */
-final class Hosts {
+public final class Hosts {
 
     static final int PAGE_ROWS = 1000;
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(6);
@@ -31,7 +31,7 @@ final class Hosts {
     private final SortedMap<Long, Member> members = new TreeMap<>();
     private final List<String> errors = new ArrayList<>();
 
-    Hosts(ClusterOptions options) throws CommandFailure {
+    public Hosts(ClusterOptions options) throws CommandFailure {
         if (options.namesGroup()) {
             throw new CommandFailure(ExitCode.USAGE, "this command does not take --group");
         }
@@ -58,16 +58,16 @@ final class Hosts {
         throw new HttpCallException(Outcome.NOT_APPLIED, server + " is not the endpoint of a RaftHost");
     }
 
-    SortedMap<Long, HostClient> running() {
+    public SortedMap<Long, HostClient> running() {
         return clients;
     }
 
     /** Why the other hosts are missing. */
-    List<String> errors() {
+    public List<String> errors() {
         return errors;
     }
 
-    HostClient require(long id) throws CommandFailure {
+    public HostClient require(long id) throws CommandFailure {
         HostClient client = clients.get(id);
         if (client == null) {
             throw new CommandFailure(
@@ -89,14 +89,14 @@ final class Hosts {
     }
 
     /** Each host's report on a group, whether or not it has a replica. */
-    List<Replica> ask(int group) {
+    public List<Replica> ask(int group) {
         return clients.values().stream()
                 .map(host -> new Replica(host.group(group)))
                 .toList();
     }
 
     /** The stored replicas of a group, of which there must be one. */
-    List<Replica> replicas(int group) throws CommandFailure {
+    public List<Replica> replicas(int group) throws CommandFailure {
         List<Replica> reports = ask(group);
         if (reports.stream().noneMatch(Replica::isStored)) {
             throw new CommandFailure(
@@ -109,7 +109,7 @@ final class Hosts {
     }
 
     /** Up to {@code limit} replicas of a host, from this group id on. */
-    static List<Replica> list(HostClient host, HostClient.Filter filter, int from, long limit) {
+    public static List<Replica> list(HostClient host, HostClient.Filter filter, int from, long limit) {
         List<Replica> replicas = new ArrayList<>();
         int next = from;
         while (next >= 0 && replicas.size() < limit) {
@@ -121,7 +121,7 @@ final class Hosts {
     }
 
     /** The freshest replica of each group. */
-    static SortedMap<Integer, Replica> freshest(List<Replica> replicas) {
+    public static SortedMap<Integer, Replica> freshest(List<Replica> replicas) {
         SortedMap<Integer, Replica> groups = new TreeMap<>();
         replicas.forEach(replica -> groups.merge(replica.group(), replica, BinaryOperator.maxBy(Replica.FRESHNESS)));
         return groups;

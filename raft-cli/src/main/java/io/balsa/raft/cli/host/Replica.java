@@ -7,41 +7,41 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /** What one host reports about one group. */
-record Replica(JsonNode json) {
+public record Replica(JsonNode json) {
 
     /** The greatest replica has the most recent membership. An empty one that joins knows only its seeds. */
-    static final Comparator<Replica> FRESHNESS = Comparator.<Replica>comparingLong(
+    public static final Comparator<Replica> FRESHNESS = Comparator.<Replica>comparingLong(
                     replica -> replica.json.path("commitIndex").asLong(-1))
             .thenComparingLong(replica -> replica.json.path("lastIndex").asLong(-1))
             .thenComparing(replica -> replica.member(replica.host()).isPresent());
 
-    int group() {
+    public int group() {
         return json.path("group").asInt();
     }
 
-    long host() {
+    public long host() {
         return json.path("host").asLong();
     }
 
-    boolean isStored() {
+    public boolean isStored() {
         return !isDeleted() && !json.path("state").asString().equals("unknown");
     }
 
-    boolean isDeleted() {
+    public boolean isDeleted() {
         return json.path("state").asString().equals("deleted");
     }
 
     /** Whether the membership is joint, or not known to be committed. */
-    boolean isChanging() {
+    public boolean isChanging() {
         return json.path("changing").asBoolean(false);
     }
 
-    String problem() {
+    public String problem() {
         return json.path("problem").asString("");
     }
 
     /** In the order of their ids; empty if the replica could not be opened. */
-    List<Member> members() {
+    public List<Member> members() {
         return membersIn(json);
     }
 
@@ -53,18 +53,18 @@ record Replica(JsonNode json) {
                 .toList();
     }
 
-    Optional<Member> member(long id) {
+    public Optional<Member> member(long id) {
         return members().stream().filter(member -> member.id().value() == id).findAny();
     }
 
-    boolean hasVoter(long id) {
+    public boolean hasVoter(long id) {
         return json.path("members")
                 .valueStream()
                 .anyMatch(member ->
                         member.path("id").asLong() == id && member.path("voter").asBoolean());
     }
 
-    List<Long> memberIds() {
+    public List<Long> memberIds() {
         return members().stream().map(member -> member.id().value()).toList();
     }
 }
