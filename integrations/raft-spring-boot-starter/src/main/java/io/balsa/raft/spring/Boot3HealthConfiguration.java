@@ -1,6 +1,9 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,9 +24,10 @@ final class Boot3HealthConfiguration {
     @Bean
     @Conditional(OnEnabled.class)
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
-    HealthIndicator raftHealthIndicator(RaftNode node) {
+    HealthIndicator raftHealthIndicator(ObjectProvider<RaftNode> nodes, ObjectProvider<RaftHost> hosts) {
+        Supplier<RaftHealthReport> reports = RaftHealthReport.source(nodes, hosts);
         return () -> {
-            RaftHealthReport report = RaftHealthReport.of(node);
+            RaftHealthReport report = reports.get();
             return Health.status(report.status()).withDetails(report.details()).build();
         };
     }

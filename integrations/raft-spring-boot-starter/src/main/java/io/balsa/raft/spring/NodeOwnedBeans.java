@@ -1,7 +1,9 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.util.List;
@@ -11,14 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.springframework.beans.FatalBeanException;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Keeps Spring from closing the database, storage and transport that the node closes.
+ * Keeps Spring from closing the database, storage and transport that the node or host closes.
  *
  * <p>Spring decides how to destroy a bean before it is known whether the node gets it. So this class takes over the
  * {@code close} of every candidate, and calls it on those that the node did not get.
@@ -27,10 +29,10 @@ final class NodeOwnedBeans implements MergedBeanDefinitionPostProcessor, Destruc
 
     private static final String CLOSE = "close";
 
-    private final ConfigurableBeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private final Set<String> toClose = ConcurrentHashMap.newKeySet();
 
-    NodeOwnedBeans(ConfigurableBeanFactory beans) {
+    NodeOwnedBeans(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
@@ -44,7 +46,7 @@ final class NodeOwnedBeans implements MergedBeanDefinitionPostProcessor, Destruc
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof RaftNode) {
+        if (bean instanceof RaftNode || (bean instanceof RaftHost && HostConfiguration.isActive(beans))) {
             toClose.removeAll(List.of(beans.getDependenciesForBean(name)));
         }
         return bean;
@@ -67,7 +69,7 @@ final class NodeOwnedBeans implements MergedBeanDefinitionPostProcessor, Destruc
     }
 
     private static boolean isCandidate(Class<?> type) {
-        return Stream.of(DurableStateMachine.class, Storage.class, Transport.class)
+        return Stream.of(DurableStateMachine.class, Storage.class, HostStorage.class, Transport.class)
                 .anyMatch(owned -> owned.isAssignableFrom(type));
     }
 

@@ -4,6 +4,7 @@ import static io.balsa.raft.spring.RaftProperties.required;
 
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateMachine;
@@ -15,40 +16,52 @@ import io.balsa.raft.transport.Transport;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
 import java.nio.file.Path;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
-/** Runs a node with the application's {@link StateMachine} bean, if any {@code balsa.node} property is set. */
+/**
+ * Runs a node with the application's {@link StateMachine} bean, or a host with its {@link RaftHost.GroupSetup} beans, if any
+ * {@code balsa.node} or {@code balsa.sharding} property is set.
+ */
 @AutoConfiguration
 @Conditional(SectionCondition.OnNode.class)
 @ConditionalOnMissingBean(RaftNode.class)
 @EnableConfigurationProperties(RaftProperties.class)
+@Import(HostConfiguration.class)
 public final class RaftNodeAutoConfiguration {
 
     private final RaftProperties properties;
     private final RaftProperties.Node node;
     private final BuilderSettings settings;
+    private final boolean runsHost;
 
-    RaftNodeAutoConfiguration(RaftProperties properties, Environment environment) {
+    RaftNodeAutoConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
         Variables variables = new Variables(environment);
         this.properties = properties;
         node = properties.node().completedBy(variables);
         settings = new BuilderSettings(variables);
+        runsHost = HostConfiguration.isActive(beans);
+        if (!runsHost) {
+            Contradictions.checkNode(properties.sharding(), beans);
+        }
     }
 
     @Bean
-    static NodeOwnedBeans raftNodeOwnedBeans(ConfigurableBeanFactory beans) {
+    static NodeOwnedBeans raftNodeOwnedBeans(ConfigurableListableBeanFactory beans) {
         return new NodeOwnedBeans(beans);
     }
 
     @Bean
+    @ConditionalOnMissingBean(HostConfiguration.class)
     RaftNode raftNode(
             StateMachine stateMachine,
             RaftConfig config,
@@ -76,9 +89,10 @@ public final class RaftNodeAutoConfiguration {
     }
 
     @Bean
+    @ConditionalOnMissingBean(HostConfiguration.class)
     NodeLifecycle raftNodeLifecycle(RaftNode raftNode, ObjectProvider<LeadershipListener> listeners) {
         listeners.orderedStream().forEach(raftNode::onLeadership);
-        return new NodeLifecycle(raftNode);
+        return new NodeLifecycle(raftNode::start, raftNode::close, raftNode::terminated);
     }
 
     @Bean
@@ -92,24 +106,19 @@ public final class RaftNodeAutoConfiguration {
     }
 
     @Bean(destroyMethod = "") // the node closes it
-    @ConditionalOnMissingBean(Storage.class)
+    @ConditionalOnMissingBean({Storage.class, HostConfiguration.class})
     FileStorage raftStorage() {
         Path data = Path.of(required("node.data", node.data()));
         return settings.apply("balsa.storage", properties.storage(), FileStorage.builder(new NioDisk(data)))
                 .build();
     }
 
-    @Bean(destroyMethod = "") // the node closes it
+    @Bean(destroyMethod = "") // the node or host closes it
     @ConditionalOnMissingBean(Transport.class)
     HttpTransport raftTransport(ObjectProvider<SslBundles> bundles) {
         RaftProperties.Peers peers = properties.peers();
-        String listen = peers.listen() != null ? peers.listen() : node.ownAddress();
-        if (listen == null) {
-            throw new IllegalArgumentException(
-                    "balsa.node.members has no address for this node; add it, or set balsa.peers.listen to join");
-        }
         HttpTransport.Builder builder =
-                HttpTransport.builder().listen(Endpoint.parse(listen).authority());
+                HttpTransport.builder().listen(Endpoint.parse(listenAddress()).authority());
         if (peers.secretFile() != null && peers.sslBundle() != null) {
             throw new IllegalArgumentException("set only one of balsa.peers.secret-file and balsa.peers.ssl-bundle");
         } else if (peers.secretFile() != null) {
@@ -122,5 +131,18 @@ public final class RaftNodeAutoConfiguration {
         }
         return settings.apply("balsa.transport", properties.transport(), builder)
                 .build();
+    }
+
+    private String listenAddress() {
+        String configured = properties.peers().listen();
+        if (runsHost) {
+            return required("peers.listen", configured);
+        }
+        String listen = configured != null ? configured : node.ownAddress();
+        if (listen == null) {
+            throw new IllegalArgumentException(
+                    "balsa.node.members has no address for this node; add it, or set balsa.peers.listen to join");
+        }
+        return listen;
     }
 }

@@ -20,13 +20,14 @@ import org.springframework.core.NestedExceptionUtils;
  * @param cluster Name of the cluster, shared by its nodes and clients.
  * @param config Settings of RaftConfig, such as election-timeout.
  * @param snapshots Settings of SnapshotConfig, such as every-entries.
- * @param storage Settings of FileStorage, such as segment-bytes.
+ * @param storage Settings of FileStorage or of a host's SharedFileStorage, such as segment-bytes.
  * @param transport Settings of HttpTransport, such as connect-timeout.
  */
 @ConfigurationProperties(prefix = "balsa", ignoreUnknownFields = false)
 record RaftProperties(
         @Nullable String cluster,
         @DefaultValue Node node,
+        @DefaultValue Sharding sharding,
         @DefaultValue Peers peers,
         @DefaultValue Server endpoint,
         @DefaultValue Client client,
@@ -36,9 +37,9 @@ record RaftProperties(
         @DefaultValue Map<String, String> transport) {
 
     /**
-     * The local node.
+     * The local node. A host uses only the id and the data directory.
      *
-     * @param id Positive id of this node.
+     * @param id Positive id of this node or host.
      * @param data Data directory.
      * @param members Peer addresses of the initial voters, by id.
      * @param learners Peer addresses of the initial learners, by id.
@@ -72,9 +73,28 @@ record RaftProperties(
     }
 
     /**
+     * The limits of a host.
+     *
+     * @param consensusThreads Number of threads that run consensus for a host's groups.
+     * @param applyThreads Number of threads that run a host's state machines.
+     * @param maxSnapshots Number of large snapshots that a host writes at once, and that it restores at once.
+     * @param maxElections Number of a host's replicas that campaign at once.
+     */
+    record Sharding(
+            @Nullable Integer consensusThreads,
+            @Nullable Integer applyThreads,
+            @Nullable Integer maxSnapshots,
+            @Nullable Integer maxElections) {
+
+        boolean isSet() {
+            return consensusThreads != null || applyThreads != null || maxSnapshots != null || maxElections != null;
+        }
+    }
+
+    /**
      * Connections between nodes.
      *
-     * @param listen Address to bind. Defaults to this node's member address.
+     * @param listen Address to bind. Defaults to this node's member address. Required for a host.
      * @param secretFile File with the secret from which the nodes derive mutual TLS.
      * @param sslBundle SSL bundle with this node's certificate and the cluster's CA.
      * @param plaintext Whether to accept peers on other machines without TLS.

@@ -2,6 +2,7 @@ package io.balsa.raft.spring;
 
 import static io.balsa.raft.spring.RaftProperties.required;
 
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -40,12 +41,16 @@ public final class RaftRemoteAutoConfiguration {
     @ConditionalOnMissingBean
     RaftEndpoint raftEndpoint(
             ObjectProvider<RaftNode> nodes,
+            ObjectProvider<RaftHost> hosts,
             ObjectProvider<HttpTransport> transport,
             ObjectProvider<RaftEndpointCustomizer> customizers)
             throws IOException {
         RaftProperties.Server endpoint = properties.endpoint();
-        RaftEndpoint.Builder builder = RaftEndpoint.builder(required("node", nodes.getIfAvailable()))
-                .listen(required("endpoint.listen", endpoint.listen()));
+        RaftNode node = nodes.getIfAvailable();
+        RaftEndpoint.Builder builder = node != null
+                ? RaftEndpoint.builder(node)
+                : RaftEndpoint.builder(required("node", hosts.getIfAvailable()));
+        builder.listen(required("endpoint.listen", endpoint.listen()));
         transport.ifUnique(http -> builder.links(http::links));
         Optional.ofNullable(endpoint.advertise()).ifPresent(builder::advertise);
         Optional.ofNullable(endpoint.backupDirectory()).map(Path::of).ifPresent(builder::backupDirectory);

@@ -1,5 +1,7 @@
 package io.balsa.raft.spring;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -8,17 +10,21 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Matches if any property below a prefix is set, so that an incomplete section fails instead of being ignored. */
+/** Matches if any property below one of some prefixes is set, so that an incomplete section fails instead of being ignored. */
 abstract class SectionCondition implements Condition {
 
-    private final ConfigurationPropertyName prefix;
+    private final List<ConfigurationPropertyName> prefixes;
 
-    SectionCondition(String prefix) {
-        this.prefix = ConfigurationPropertyName.of(prefix);
+    SectionCondition(String... prefixes) {
+        this.prefixes = Stream.of(prefixes).map(ConfigurationPropertyName::of).toList();
     }
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+        return prefixes.stream().anyMatch(prefix -> isSet(prefix, context));
+    }
+
+    private static boolean isSet(ConfigurationPropertyName prefix, ConditionContext context) {
         Variables variables = new Variables(context.getEnvironment());
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(context.getEnvironment())) {
             ConfigurationPropertySource settings =
@@ -32,7 +38,7 @@ abstract class SectionCondition implements Condition {
 
     static final class OnNode extends SectionCondition {
         OnNode() {
-            super("balsa.node");
+            super("balsa.node", "balsa.sharding");
         }
     }
 

@@ -40,9 +40,10 @@ class LedgerGlueTest {
     }
 
     @Test
-    @DisplayName("contains the Java code that the guide shows")
+    @DisplayName("contains the Java code that the guide shows, apart from the host's, which a test runs")
     void guideQuotesIt() throws IOException {
-        String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"));
+        String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"))
+                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/HostClusterTest.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "spring-boot.md"));
 
         assertThat(JAVA_BLOCK.matcher(guide).results())

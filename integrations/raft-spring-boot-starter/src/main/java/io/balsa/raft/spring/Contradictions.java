@@ -1,0 +1,66 @@
+package io.balsa.raft.spring;
+
+import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.storage.Storage;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.beans.factory.ListableBeanFactory;
+
+/** Refuses the properties and beans of a node that a host would ignore, and the reverse. Creates no bean. */
+final class Contradictions {
+
+    private final ListableBeanFactory beans;
+    private final List<String> found = new ArrayList<>();
+
+    private Contradictions(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    static void checkHost(RaftProperties.Node node, ListableBeanFactory beans) {
+        Contradictions check = new Contradictions(beans);
+        if (!node.members().isEmpty()) {
+            check.found.add("balsa.node.members: set balsa.peers.listen, and name the members when you create a group");
+        }
+        if (!node.learners().isEmpty()) {
+            check.found.add("balsa.node.learners: add learners to each group");
+        }
+        if (node.join()) {
+            check.found.add("balsa.node.join: use `balsa group join` or RaftHost.join");
+        }
+        if (!node.addressOverrides().isEmpty()) {
+            check.found.add("balsa.node.address-overrides: change the address in each group");
+        }
+        if (node.rebuildState()) {
+            check.found.add("balsa.node.rebuild-state: call rebuildState in the GroupSetup");
+        }
+        check.refuseBeans(StateMachine.class, "the GroupSetup must make a new one each time a group is opened");
+        check.refuseBeans(Storage.class, "a host needs a HostStorage");
+        check.refuseBeans(RaftNodeCustomizer.class, "use the GroupSetup or a RaftHostCustomizer");
+        check.refuseBeans(LeadershipListener.class, "pass a listener to host.group(id).onLeadership instead");
+        check.failIfAny("a RaftHost.GroupSetup bean makes the starter run a host, which cannot use:");
+    }
+
+    static void checkNode(RaftProperties.Sharding sharding, ListableBeanFactory beans) {
+        Contradictions check = new Contradictions(beans);
+        if (sharding.isSet()) {
+            check.found.add("balsa.sharding: it limits the starter's host");
+        }
+        check.refuseBeans(RaftHostCustomizer.class, "it adjusts the starter's host");
+        check.failIfAny("the starter runs a host only with a RaftHost.GroupSetup bean and no RaftHost bean;"
+                + " a single node cannot use:");
+    }
+
+    /** Only singletons count: a {@code GroupSetup} may ask for a prototype for each replica. */
+    private void refuseBeans(Class<?> type, String remedy) {
+        for (String name : beans.getBeanNamesForType(type, false, false)) {
+            found.add("the " + type.getSimpleName() + " bean '" + name + "': " + remedy);
+        }
+    }
+
+    private void failIfAny(String heading) {
+        if (!found.isEmpty()) {
+            throw new IllegalArgumentException(heading + "\n  " + String.join("\n  ", found));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.balsa.raft.spring;
+
+import static io.balsa.raft.spring.RaftProperties.required;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.transport.Transport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/**
+ * Runs a host instead of the node. The starter's other conditions look for this class, not for a {@link RaftHost} bean, because an
+ * application may run a host of its own beside the starter's node.
+ */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBean(RaftHost.GroupSetup.class)
+@ConditionalOnMissingBean(RaftHost.class)
+final class HostConfiguration {
+
+    private final RaftProperties properties;
+    private final BuilderSettings settings;
+
+    HostConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
+        Variables variables = new Variables(environment);
+        Contradictions.checkHost(properties.node().completedBy(variables), beans);
+        this.properties = properties;
+        settings = new BuilderSettings(variables);
+    }
+
+    static boolean isActive(ListableBeanFactory beans) {
+        return beans.containsBeanDefinition(HostConfiguration.class.getName());
+    }
+
+    @Bean
+    RaftHost raftHost(
+            List<RaftHost.GroupSetup> setups,
+            RaftConfig config,
+            Transport transport,
+            HostStorage storage,
+            ObjectProvider<RaftHostCustomizer> customizers) {
+        RaftHost.Builder builder = RaftHost.builder()
+                .cluster(required("cluster", properties.cluster()))
+                .id(required("node.id", properties.node().id()))
+                .config(config)
+                .transport(transport)
+                .storage(storage);
+        setups.forEach(builder::groups);
+        RaftProperties.Sharding limits = properties.sharding();
+        Optional.ofNullable(limits.consensusThreads()).ifPresent(builder::consensusThreads);
+        Optional.ofNullable(limits.applyThreads()).ifPresent(builder::applyThreads);
+        Optional.ofNullable(limits.maxSnapshots()).ifPresent(builder::maxSnapshots);
+        Optional.ofNullable(limits.maxElections()).ifPresent(builder::maxElections);
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        return builder.build();
+    }
+
+    @Bean
+    NodeLifecycle raftHostLifecycle(RaftHost raftHost) {
+        return new NodeLifecycle(raftHost::start, raftHost::close, raftHost::terminated);
+    }
+
+    @Bean(destroyMethod = "") // the host closes it
+    @ConditionalOnMissingBean(HostStorage.class)
+    SharedFileStorage raftHostStorage() {
+        Path data = Path.of(required("node.data", properties.node().data()));
+        return settings.apply("balsa.storage", properties.storage(), SharedFileStorage.builder(new NioDisk(data)))
+                .build();
+    }
+}
