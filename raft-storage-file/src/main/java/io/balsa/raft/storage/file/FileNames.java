@@ -13,6 +13,9 @@ final class FileNames {
     static final String IDENTITY = "identity";
     static final String HARD_STATE = "hard-state";
 
+    /** The name of a shared store's identity until all its groups are restored. No release opens a store without an identity. */
+    static final String RESTORING = IDENTITY + ".restoring";
+
     /** Is there as long as a leader has to give back what the store lost. */
     static final String MENDING = "mending";
 

@@ -23,10 +23,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Offline operations on a store: restoring an exported snapshot and, as a last resort, forcing a new membership after
+ * Offline operations on a store: restoring exported snapshots and, as a last resort, forcing a new membership after
  * permanent quorum loss.
  *
- * <p>Both fail while a node is using the store. Any thread may call them.
+ * <p>They fail while a node is using the store. Any thread may call them.
  */
 public final class OfflineStore {
 
@@ -82,9 +82,6 @@ public final class OfflineStore {
     }
 
     private void seedGroup(int id, NodeIdentity host, SnapshotInfo snapshot, InputStream contents) throws IOException {
-        NodeIdentity replica =
-                new NodeIdentity(NodeIdentity.groupName(host.cluster(), id), host.node(), host.storeId());
-        IdentityFile owner = new IdentityFile(replica, snapshot.membership());
         try (SharedFileStorage storage = sharedStorage()) {
             storage.open(host);
             SharedStore store = storage.usable();
@@ -92,10 +89,42 @@ public final class OfflineStore {
                 throw new StorageException(
                         "the store in " + disk + " has or had a group " + id + "; choose an unused group id");
             }
-            store.prepare(id, owner);
-            store.directories.create(id);
-            new Seeding(store.directories.of(id), replica, snapshot).publishSnapshot(contents);
-            store.create(id, owner, snapshot.last());
+            store.seed(id, host.storeId(), snapshot, contents);
+        }
+    }
+
+    /** Supplies the snapshots for {@link #restoreGroups}. */
+    @FunctionalInterface
+    public interface GroupContents {
+
+        /** Opens a group's snapshot at its first byte. The caller closes the stream. */
+        InputStream open(int group) throws IOException;
+    }
+
+    /**
+     * Creates a {@link SharedFileStorage} with a group for each snapshot. The host is the only member of each, and each starts a
+     * history with a new id. No host can open the store before all groups are in it.
+     *
+     * <p>After a crash or a failure, repeat the call: it skips the groups that are done. On a finished store that no host has
+     * run, it does nothing.
+     *
+     * @param host the owner of the store, with the name of the host's cluster
+     * @param address the host's peer address
+     * @param snapshots the metadata returned by the exports, by group id
+     * @throws IllegalStateException if this object stands for one group
+     * @throws StorageException if the disk holds any other store, some contents do not match their snapshot, or I/O fails
+     */
+    public void restoreGroups(
+            NodeIdentity host, String address, SortedMap<Integer, SnapshotInfo> snapshots, GroupContents contents) {
+        Objects.requireNonNull(contents, "contents");
+        if (group.isPresent()) {
+            throw new IllegalStateException("restoreGroups creates a whole store; use OfflineStore.on(disk)");
+        }
+        snapshots.keySet().forEach(SharedFileStorage::requireGroupId);
+        try {
+            new HostRestore(new NamingDisk(disk), host, new Member(host.node(), address), snapshots).run(contents);
+        } catch (IOException e) {
+            throw new StorageException("cannot restore the groups in " + disk + ": " + FileStorage.reasonOf(e), e);
         }
     }
 
@@ -164,18 +193,25 @@ public final class OfflineStore {
         try (storage) {
             StoredState state = storage.open(identity, found.founding());
             requireWhole(state);
-            long term = Math.max(state.hardState().currentTerm(), state.last().term()) + 1;
-            LogPosition entry = new LogPosition(state.last().index() + 1, term);
-            storage.writeHardState(new HardState(term, Optional.empty()));
-            storage.sync();
-            storage.append(EntryRun.of(new LogEntry(entry, EntryKind.MEMBERSHIP, forcedEntry(survivors, identity))));
-            storage.sync();
-            return new ForcedMembership(identity, membershipOf(state), survivors, entry);
+            return new ForcedMembership(
+                    identity, membershipOf(state), survivors, appendForced(storage, state, survivors));
         }
     }
 
+    /** Durably appends a membership entry in a new term. */
+    static LogPosition appendForced(Storage storage, StoredState state, Membership survivors) {
+        long term = Math.max(state.hardState().currentTerm(), state.last().term()) + 1;
+        LogPosition entry = new LogPosition(state.last().index() + 1, term);
+        storage.writeHardState(new HardState(term, Optional.empty()));
+        storage.sync();
+        storage.append(
+                EntryRun.of(new LogEntry(entry, EntryKind.MEMBERSHIP, forcedEntry(survivors, state.identity()))));
+        storage.sync();
+        return entry;
+    }
+
     /** The new history id derives from these bytes, so naming the store tells two restores of one backup apart. */
-    private static byte[] forcedEntry(Membership survivors, NodeIdentity identity) {
+    static byte[] forcedEntry(Membership survivors, NodeIdentity identity) {
         SortedMap<NodeId, Member> members = new TreeMap<>(survivors.members());
         members.computeIfPresent(identity.node(), (id, self) -> self.withStore(identity.storeId()));
         return new Membership(members, survivors.voters(), survivors.outgoingVoters(), survivors.learners()).encode();
@@ -197,6 +233,7 @@ public final class OfflineStore {
         Disk named = new NamingDisk(disk);
         try {
             if (!named.list().contains(FileNames.IDENTITY)) {
+                StoreOpening.requireNotRestoring(disk, named.list());
                 throw new StorageException("there is no store in " + disk);
             }
             return group.isEmpty()

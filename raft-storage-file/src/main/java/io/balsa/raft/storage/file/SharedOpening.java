@@ -44,14 +44,28 @@ final class SharedOpening {
     }
 
     static SharedStore open(Disk disk, Settings settings, NodeIdentity asking) throws IOException {
+        return open(disk, settings, asking, FileNames.IDENTITY);
+    }
+
+    /** Like {@link #open}, but a store that this creates has its identity in {@link FileNames#RESTORING}. */
+    static SharedStore openToRestore(Disk disk, Settings settings, NodeIdentity asking) throws IOException {
+        return open(disk, settings, asking, FileNames.RESTORING);
+    }
+
+    private static SharedStore open(Disk disk, Settings settings, NodeIdentity asking, String newIdentityFile)
+            throws IOException {
         Deque<Closeable> open = new ArrayDeque<>();
         try {
             disk.createDirectory();
             open.push(StoreOpening.lock(disk));
-            if (!disk.list().contains(FileNames.IDENTITY)) {
-                create(new SharedParts(disk, asking, settings, new FailureLatch(disk), new FileWatch(disk)));
+            List<String> files = disk.list();
+            String identityFile = files.contains(FileNames.IDENTITY) ? FileNames.IDENTITY : newIdentityFile;
+            if (!files.contains(identityFile)) {
+                create(
+                        new SharedParts(disk, asking, settings, new FailureLatch(disk), new FileWatch(disk)),
+                        identityFile);
             }
-            NodeIdentity host = readIdentity(disk);
+            NodeIdentity host = readIdentity(disk, identityFile);
             IdentityFile.requireOwner(disk, host, asking);
             SharedParts parts = new SharedParts(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
             parts.watch().watch(FileNames.LOCK);
@@ -66,7 +80,7 @@ final class SharedOpening {
     }
 
     /** The unpublished identity marks the other files as those of an unfinished creation. */
-    private static void create(SharedParts parts) throws IOException {
+    private static void create(SharedParts parts, String identityFile) throws IOException {
         Disk disk = parts.disk();
         List<String> files = disk.list();
         List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.NEW)
@@ -87,11 +101,15 @@ final class SharedOpening {
         try (Catalog catalog = new Catalog(parts, CatalogImage.empty())) {
             catalog.rewrite();
         }
-        NewFile.publish(disk, FileNames.IDENTITY);
+        disk.rename(FileNames.IDENTITY + FileNames.NEW, identityFile);
     }
 
     static NodeIdentity readIdentity(Disk disk) throws IOException {
-        try (DiskFile file = disk.open(FileNames.IDENTITY)) {
+        return readIdentity(disk, FileNames.IDENTITY);
+    }
+
+    private static NodeIdentity readIdentity(Disk disk, String name) throws IOException {
+        try (DiskFile file = disk.open(name)) {
             ByteBuffer block = file.readAll(ByteBuffer.allocate(FileStamp.BYTES + 1), 0);
             if (FileStamp.isSound(block, FileStamp.IDENTITY_MAGIC)
                     && FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT) {

@@ -4,9 +4,11 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,17 @@ final class SharedStore implements Closeable {
         GroupIndex index = addIndex(group, new ReplayedLog(LogPosition.ZERO, List.of()));
         catalog.commit(index.update(entry -> entry.created(owner).withBase(base).withTermAtLeast(base.term())));
         return index;
+    }
+
+    /** Durably adds a group that begins with this snapshot. */
+    void seed(int group, long storeId, SnapshotInfo snapshot, InputStream contents) throws IOException {
+        NodeIdentity host = parts.host();
+        NodeIdentity replica = new NodeIdentity(NodeIdentity.groupName(host.cluster(), group), host.node(), storeId);
+        IdentityFile owner = new IdentityFile(replica, snapshot.membership());
+        prepare(group, owner);
+        directories.create(group);
+        new Seeding(directories.of(group), replica, snapshot).publishSnapshot(contents);
+        create(group, owner, snapshot.last());
     }
 
     void delete(int group) {

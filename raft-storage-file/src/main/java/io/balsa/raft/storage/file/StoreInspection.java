@@ -93,6 +93,7 @@ public final class StoreInspection implements AutoCloseable {
     public static SortedSet<Integer> groups(Path directory) {
         Disk disk = new NamingDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
         try {
+            StoreOpening.requireNotRestoring(disk, disk.list());
             SortedMap<Integer, CatalogEntry> entries = CatalogImage.read(
                             disk, SharedOpening.readIdentity(disk), disk.list())
                     .entries();

@@ -216,9 +216,17 @@ final class StoreOpening {
 
     /** Makes sure that there is an identity if there is anything of a store. */
     static void requireIdentity(Disk disk, List<String> files) {
+        requireNotRestoring(disk, files);
         if (!files.contains(FileNames.IDENTITY) && files.stream().anyMatch(FileNames::isStored)) {
             throw new CorruptionException(
                     disk.toString(), FileNames.IDENTITY, 0, 0, "the file is missing, but other store files exist");
+        }
+    }
+
+    static void requireNotRestoring(Disk disk, List<String> files) {
+        if (files.contains(FileNames.RESTORING)) {
+            throw new StorageException(
+                    "the store in " + disk + " is only partly restored; repeat the restore to finish it");
         }
     }
 

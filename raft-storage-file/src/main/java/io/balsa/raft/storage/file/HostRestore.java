@@ -1,0 +1,106 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * One call of {@link OfflineStore#restoreGroups}. It opens the store once. Each group is first seeded and then given its forced
+ * membership, and a repeated call reads from the store which of the two steps remain.
+ */
+final class HostRestore {
+
+    private final Disk disk;
+    private final NodeIdentity host;
+    private final Membership alone;
+    private final SortedMap<Integer, SnapshotInfo> snapshots;
+
+    HostRestore(Disk disk, NodeIdentity host, Member self, SortedMap<Integer, SnapshotInfo> snapshots) {
+        this.disk = disk;
+        this.host = host;
+        this.alone = Membership.ofVoters(List.of(self));
+        this.snapshots = snapshots;
+    }
+
+    void run(OfflineStore.GroupContents contents) throws IOException {
+        Settings settings = FileStorage.builder(disk).repairFromPeers(false).settings();
+        try (SharedStore store = SharedOpening.openToRestore(disk, settings, host)) {
+            int done = countRestored(store);
+            if (disk.list().contains(FileNames.IDENTITY)) {
+                if (done < snapshots.size()) {
+                    throw otherStore("it lacks some of these groups");
+                }
+                return;
+            }
+            for (Map.Entry<Integer, SnapshotInfo> group : snapshots.entrySet()) {
+                restore(store, group.getKey(), group.getValue(), contents);
+            }
+            disk.rename(FileNames.RESTORING, FileNames.IDENTITY);
+            disk.syncDirectory();
+        }
+    }
+
+    /** Refuses a store that has anything but what an earlier call with the same arguments wrote. */
+    private int countRestored(SharedStore store) {
+        int done = 0;
+        for (int group : store.catalog.groups(any -> true)) {
+            SnapshotInfo snapshot = snapshots.get(group);
+            if (snapshot == null || !store.catalog.entry(group).isLive()) {
+                throw otherStore("it has or had a group " + group);
+            }
+            try (Storage storage = new GroupStorage(store, group)) {
+                StoredState state = open(store, storage, group);
+                boolean forced = isForced(state, snapshot);
+                if (!state.snapshot().equals(Optional.of(snapshot))
+                        || state.hardState().votedFor().isPresent()
+                        || !(forced || state.last().equals(snapshot.last()))) {
+                    throw otherStore("its group " + group + " has run, or has another snapshot or address");
+                }
+                done += forced ? 1 : 0;
+            }
+        }
+        return done;
+    }
+
+    private boolean isForced(StoredState state, SnapshotInfo snapshot) {
+        return state.last().index() == snapshot.index() + 1
+                && state.memberships().size() == 1
+                && Arrays.equals(state.memberships().get(0).data(), OfflineStore.forcedEntry(alone, state.identity()));
+    }
+
+    private void restore(SharedStore store, int group, SnapshotInfo snapshot, OfflineStore.GroupContents contents)
+            throws IOException {
+        if (store.catalog.find(group).isEmpty()) {
+            try (InputStream in = contents.open(group)) {
+                store.seed(group, store.parts.host().storeId(), snapshot, in);
+            }
+        }
+        try (Storage storage = new GroupStorage(store, group)) {
+            StoredState state = open(store, storage, group);
+            if (!isForced(state, snapshot)) {
+                OfflineStore.appendForced(storage, state, alone);
+            }
+        }
+    }
+
+    private static StoredState open(SharedStore store, Storage storage, int group) {
+        IdentityFile owner = store.catalog.entry(group).owner();
+        return storage.open(owner.identity(), owner.founding());
+    }
+
+    private StorageException otherStore(String evidence) {
+        return new StorageException(
+                "another store already exists in " + disk + ": " + evidence + "; restore into an empty directory");
+    }
+}
