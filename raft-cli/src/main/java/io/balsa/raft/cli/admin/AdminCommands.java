@@ -1,17 +1,18 @@
 package io.balsa.raft.cli.admin;
 
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.cli.backup.ClusterBackup;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.scan.AllGroupsOption;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.AdminJson;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.SnapshotInfo;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,16 +58,12 @@ public final class AdminCommands {
         @SuppressWarnings("NullAway.Init") // set by picocli
         CommandSpec spec;
 
-        final PrintWriter out() {
-            return spec.commandLine().getOut();
-        }
-
         final AdminClient client() {
             return options.client(TAKES_AT_MOST);
         }
 
         final void print(Object answer, String text) {
-            out().println(asJson ? StrictJson.line(answer) : text);
+            GroupZero.print(options, new Output(spec, asJson, new ProgressOption()), answer, text);
         }
     }
 
@@ -236,7 +233,24 @@ public final class AdminCommands {
         @Nullable
         Integer application;
 
-        final int activate() throws CommandFailure {
+        @Mixin
+        private final AllGroupsOption allGroups = new AllGroupsOption();
+
+        @Mixin
+        private final ProgressOption progress = new ProgressOption();
+
+        final int list() throws CommandFailure {
+            return allGroups.isGiven(options) ? ofAllGroups().show() : show(options.client()::features);
+        }
+
+        private ClusterUpgrade ofAllGroups() throws CommandFailure {
+            return new ClusterUpgrade(allGroups.scan(options), options.client(), new Output(spec, asJson, progress));
+        }
+
+        final int activate() throws CommandFailure, InterruptedException {
+            if (allGroups.isGiven(options)) {
+                return ofAllGroups().raise(optional(library), optional(application));
+            }
             return show(() -> client().activate(optional(library), optional(application)));
         }
 
@@ -244,7 +258,7 @@ public final class AdminCommands {
             return level == null ? OptionalInt.empty() : OptionalInt.of(level);
         }
 
-        final int show(Supplier<JsonNode> request) throws CommandFailure {
+        private int show(Supplier<JsonNode> request) throws CommandFailure {
             try {
                 return printLevels(request.get());
             } catch (HttpCallException e) {
@@ -288,7 +302,7 @@ public final class AdminCommands {
         private @Nullable String action;
 
         @Override
-        public Integer call() throws CommandFailure {
+        public Integer call() throws CommandFailure, InterruptedException {
             if ("activate".equals(action)) {
                 return activate();
             }
@@ -296,7 +310,7 @@ public final class AdminCommands {
                 throw new ParameterException(
                         spec.commandLine(), "use 'features' or 'features activate [--library N] [--application N]'");
             }
-            return show(options.client()::features);
+            return list();
         }
     }
 
@@ -308,7 +322,7 @@ public final class AdminCommands {
     public static final class Upgrade extends LevelCommand {
 
         @Override
-        public Integer call() throws CommandFailure {
+        public Integer call() throws CommandFailure, InterruptedException {
             return activate();
         }
     }
@@ -320,11 +334,14 @@ public final class AdminCommands {
         boolean local;
 
         @Mixin
-        private final ProgressOption progress = new ProgressOption();
+        final ProgressOption progress = new ProgressOption();
+
+        final ReadPolicy policy() {
+            return local ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE;
+        }
 
         final int export(URI server, Path file) {
-            ReadPolicy policy = local ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE;
-            SnapshotInfo info = client().backup(server, file, policy, progress.start(spec)::read);
+            SnapshotInfo info = client().backup(server, file, policy(), progress.start(spec)::read);
             Map<String, @Nullable Object> json = AdminJson.snapshot(info);
             json.put("server", server.toString());
             print(
@@ -364,16 +381,24 @@ public final class AdminCommands {
     @Command(
             name = "backup",
             description = "Downloads and verifies a snapshot that holds every acknowledged write, from the first ready"
-                    + " server. With --local, from the one that has applied the most.")
+                    + " server. With --local, from the one that has applied the most. With --all-groups, it backs up"
+                    + " each group at a different moment; repeat it to resume.")
     public static final class Backup extends Export {
 
         private static final Set<String> PREVENT_EXPORT = Set.of("DIVERGED", "DISK_FULL", "DISK_STALLED");
 
-        @Parameters(index = "0", paramLabel = "FILE", description = "The new file.")
+        @Parameters(index = "0", paramLabel = "FILE", description = "The new file; with --all-groups, a directory.")
         private Path file = Path.of("");
 
+        @Mixin
+        private final AllGroupsOption allGroups = new AllGroupsOption();
+
         @Override
-        public Integer call() throws CommandFailure {
+        public Integer call() throws CommandFailure, InterruptedException {
+            if (allGroups.isGiven(options)) {
+                Output output = new Output(spec, asJson, progress);
+                return new ClusterBackup(allGroups.scan(options), client(), file, policy(), output).run();
+            }
             Survey survey = options.briefSurvey(AdminClient::health);
             survey.requireOneCluster();
             Comparator<JsonNode> better = Comparator.comparing(JsonNode::isObject)

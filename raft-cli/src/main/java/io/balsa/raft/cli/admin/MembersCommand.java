@@ -3,11 +3,13 @@ package io.balsa.raft.cli.admin;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
-import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,18 +48,18 @@ public final class MembersCommand implements Callable<Integer> {
                                 + survey.responses().stream()
                                         .map(Survey.Response::error)
                                         .toList()));
-        PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            out.println(StrictJson.line(members));
-            return ExitCode.OK;
-        }
-        boolean leads = isLeader(members);
-        out.println("membership at index " + members.path("index").asString()
+        List<String> lines = new ArrayList<>();
+        lines.add("membership at index " + members.path("index").asString()
                 + (members.path("joint").asBoolean(false) ? ", changing" : "") + ", reported by server "
                 + members.path("id").asString()
-                + (leads ? ", the leader" : ", not the leader, so replication progress is unknown"));
-        out.println(String.format(FORMAT, "id", "address", "role", "state", "priority", "lag", "last heard"));
-        members.path("members").forEach(member -> out.println(line(member)));
+                + (isLeader(members) ? ", the leader" : ", not the leader, so replication progress is unknown"));
+        lines.add(String.format(FORMAT, "id", "address", "role", "state", "priority", "lag", "last heard"));
+        members.path("members").forEach(member -> lines.add(line(member)));
+        GroupZero.print(
+                options,
+                new Output(spec, json, new ProgressOption()),
+                members,
+                String.join(System.lineSeparator(), lines));
         return ExitCode.OK;
     }
 

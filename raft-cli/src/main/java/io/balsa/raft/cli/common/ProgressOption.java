@@ -12,8 +12,12 @@ public final class ProgressOption {
 
     /** Starts reporting for this command, if progress is wanted. */
     public StoreInspection.Progress start(CommandSpec command) {
-        return forced || StillWorking.isWatched()
+        return isWanted()
                 ? new ByteProgress(command.root().name(), command.commandLine().getErr(), System::nanoTime)
                 : (bytes, total) -> {};
+    }
+
+    boolean isWanted() {
+        return forced || StillWorking.isWatched();
     }
 }

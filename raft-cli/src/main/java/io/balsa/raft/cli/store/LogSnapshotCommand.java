@@ -3,6 +3,7 @@ package io.balsa.raft.cli.store;
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -186,10 +187,11 @@ final class LogSnapshotCommand implements Runnable {
                 paramLabel = "NAME",
                 description =
                         "Require a snapshot of this cluster (default: any). With --group, required: the host's cluster.")
-        private @Nullable String cluster;
+        @Nullable
+        String cluster;
 
         @Parameters(paramLabel = "FILE", description = "The exported snapshot.")
-        private Path file = Path.of("");
+        Path file = Path.of("");
 
         @Option(names = "--json", description = "Print JSON.")
         private boolean json;
@@ -204,13 +206,21 @@ final class LogSnapshotCommand implements Runnable {
         @SuppressWarnings("NullAway.Init") // set by picocli
         private CommandSpec spec;
 
+        final Output output() {
+            return new Output(spec, json, progress);
+        }
+
+        final void requireDirectory() throws CommandFailure {
+            if (Files.exists(data) && !Files.isDirectory(data)) {
+                throw new CommandFailure(ExitCode.USAGE, data + " is not a directory");
+            }
+        }
+
         final ExportedSnapshot seed() throws CommandFailure {
             if (!Files.isRegularFile(file)) {
                 throw new CommandFailure(ExitCode.USAGE, "there is no file " + file);
             }
-            if (Files.exists(data) && !Files.isDirectory(data)) {
-                throw new CommandFailure(ExitCode.USAGE, data + " is not a directory");
-            }
+            requireDirectory();
             if (group.id().isPresent()) {
                 if (cluster == null) {
                     throw new CommandFailure(

@@ -1,13 +1,17 @@
 package io.balsa.raft.cli.store;
 
 import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.cli.backup.ClusterRestore;
+import io.balsa.raft.cli.backup.ClusterRestore.Tolerance;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.storage.StorageException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,10 +25,43 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
     @Option(names = "--address", required = true, paramLabel = "URL", description = "Peer address of the new server.")
     private String address = "";
 
+    @Option(
+            names = "--all-groups",
+            description = "FILE is a directory from 'backup --all-groups'. Restore all its groups onto this one host;"
+                    + " 'host spread' then replicates them. If it is interrupted, repeat it.")
+    private boolean allGroups;
+
+    @Option(
+            names = "--allow-incomplete",
+            description = "With --all-groups: restore the intact groups of an incomplete or corrupt backup.")
+    private boolean allowIncomplete;
+
     @Override
     public Integer call() throws CommandFailure {
-        Membership alone = Membership.ofVoters(
-                List.of(Member.of(id, ServerUrls.parsePeer(address).toString())));
+        Member self = Member.of(id, ServerUrls.parsePeer(address).toString());
+        if (allGroups) {
+            restoreAll(self);
+        } else if (allowIncomplete) {
+            throw new CommandFailure(ExitCode.USAGE, "--allow-incomplete needs --all-groups");
+        } else if (Files.isDirectory(file)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, file + " is a directory; to restore all its groups, add --all-groups");
+        } else {
+            restoreOne(Membership.ofVoters(List.of(self)));
+        }
+        return ExitCode.OK;
+    }
+
+    private void restoreAll(Member self) throws CommandFailure {
+        if (group.id().isPresent()) {
+            throw new CommandFailure(ExitCode.USAGE, "give either --group or --all-groups");
+        }
+        requireDirectory();
+        Tolerance tolerance = allowIncomplete ? Tolerance.RESTORE_INTACT_GROUPS : Tolerance.REFUSE;
+        new ClusterRestore(file, tolerance, output()).run(data, self, Optional.ofNullable(cluster));
+    }
+
+    private void restoreOne(Membership alone) throws CommandFailure {
         ExportedSnapshot backup = seed();
         try {
             group.store(data).forceMembership(alone);
@@ -37,6 +74,5 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
                                     : "empty " + data + " and repeat it"));
         }
         print(backup);
-        return ExitCode.OK;
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -105,19 +106,22 @@ public final class AdminJson {
     /** The body of {@code GET /admin/features}. */
     public static Map<String, @Nullable Object> features(FeatureStatus status) {
         List<Map<String, Object>> members = new ArrayList<>();
-        status.supported().forEach((id, supported) -> {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("id", id.value());
-            one.put("maxLibrary", supported.maxLibrary());
-            one.put("minApplication", supported.minApplication());
-            one.put("maxApplication", supported.maxApplication());
-            members.add(one);
-        });
+        status.supported().forEach((id, range) -> members.add(supported(id.value(), range)));
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("active", levels(status.active()));
         json.put("historyId", status.historyId().orElse(null));
         json.put("supported", members);
         json.put("silent", status.silent().stream().map(NodeId::value).toList());
+        return json;
+    }
+
+    /** The levels that a member supports. */
+    public static Map<String, Object> supported(long id, SupportedLevels range) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", id);
+        json.put("maxLibrary", range.maxLibrary());
+        json.put("minApplication", range.minApplication());
+        json.put("maxApplication", range.maxApplication());
         return json;
     }
 

@@ -1,0 +1,160 @@
+package io.balsa.raft.cli.admin;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.cli.host.Replica;
+import io.balsa.raft.cli.scan.Coverage;
+import io.balsa.raft.cli.scan.FoundGroup;
+import io.balsa.raft.cli.scan.GroupFailure;
+import io.balsa.raft.cli.scan.GroupScan;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HttpAnswer;
+import java.util.Map;
+import java.util.OptionalInt;
+import tools.jackson.databind.JsonNode;
+
+/** One run of {@code features --all-groups} or {@code upgrade --all-groups}. */
+final class ClusterUpgrade {
+
+    private final GroupScan scan;
+    private final AdminClient admin;
+    private final Output output;
+    private final LevelCensus census = new LevelCensus();
+    private int raised;
+
+    ClusterUpgrade(GroupScan scan, AdminClient admin, Output output) {
+        this.scan = scan;
+        this.admin = admin;
+        this.output = output;
+    }
+
+    /** Prints the levels of all groups, and returns the exit code. */
+    int show() throws CommandFailure {
+        Coverage coverage = scan.once(this::count, output.progress("asking"));
+        return report(coverage, coverage.isComplete() ? "" : "INCOMPLETE: these are not all groups");
+    }
+
+    private boolean count(FoundGroup group) throws GroupFailure {
+        census.add(group.id(), features(group));
+        return true;
+    }
+
+    /**
+     * Raises all groups, but only if all can be raised. Returns the exit code.
+     *
+     * @param library empty for the highest level that any member supports
+     * @param application empty to keep each group's level
+     */
+    int raise(OptionalInt library, OptionalInt application) throws CommandFailure, InterruptedException {
+        if (library.orElse(1) < 1 || application.orElse(1) < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "feature levels start at 1");
+        }
+        Coverage checked = scan.once(group -> check(group, library, application), output.progress("checking"));
+        if (!checked.isComplete()) {
+            return report(checked, "REFUSED: not every group is ready, so none was changed");
+        }
+        int level = library.orElseGet(census::highestLibrary);
+        census.requireSupportOf(level);
+        Coverage coverage = scan.untilComplete(new Activation(level, application), output.progress("upgrading"));
+        return report(
+                coverage,
+                coverage.isComplete()
+                        ? "raised " + Output.groups(raised) + "; every group is at the requested levels"
+                        : "INCOMPLETE: raised " + Output.groups(raised) + "; repeat the command to finish");
+    }
+
+    private boolean check(FoundGroup group, OptionalInt library, OptionalInt application) throws GroupFailure {
+        JsonNode features = features(group);
+        census.add(group.id(), features);
+        Levels active = LevelCensus.levelsIn(features.path("active"));
+        Levels wanted = wanted(active, library.orElseGet(census::highestLibrary), application);
+        if (!wanted.isAtLeast(active)) {
+            throw new GroupFailure("it already runs at " + active + ", and levels cannot be lowered");
+        }
+        if (wanted.equals(active)) {
+            return false;
+        }
+        if (!features.path("silent").isEmpty()) {
+            throw new GroupFailure("its members " + features.path("silent") + " did not report their levels");
+        }
+        for (JsonNode member : features.path("supported")) {
+            SupportedLevels supported = LevelCensus.supportedIn(member);
+            if (!supported.includes(wanted)) {
+                throw new GroupFailure(
+                        "it cannot run at " + wanted + ": server " + member.path("id") + " supports " + supported);
+            }
+        }
+        group.followingLeader();
+        return true;
+    }
+
+    /** As in {@code FeatureAdmin.activate}, a library level from 2 is a minimum. */
+    private static Levels wanted(Levels active, int library, OptionalInt application) {
+        return new Levels(
+                library > 1 ? Math.max(library, active.library()) : library, application.orElse(active.application()));
+    }
+
+    /** Asks a current member, because any replica would answer, even an obsolete one. */
+    private JsonNode features(FoundGroup group) throws GroupFailure {
+        HttpAnswer answer = admin.http()
+                .sendTo(
+                        group.server(group.members().get(0)),
+                        "GET",
+                        "/admin/features" + (scan.isOfHosts() ? "?group=" + group.id() : ""));
+        if (answer.status() == 404 && !scan.isOfHosts()) {
+            throw new GroupFailure(
+                    "the server that answered has no feature levels; upgrade it, or enable its admin API");
+        }
+        return answer.requireSuccess().json();
+    }
+
+    private int report(Coverage coverage, String verdict) throws CommandFailure {
+        coverage.warnings().forEach(output::warn);
+        if (coverage.isComplete() && coverage.succeeded() == 0) {
+            throw new CommandFailure(ExitCode.FAILED, "hosts " + coverage.hosts() + " have no groups");
+        }
+        Map<String, Object> json = coverage.json();
+        json.put("raised", raised);
+        json.putAll(census.json());
+        output.print(json, (verdict + System.lineSeparator() + census.text()).strip());
+        return coverage.isComplete() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /** Raises the groups that are below the levels. Each pass counts the groups anew. */
+    private final class Activation implements GroupScan.Visitor {
+
+        private final int library;
+        private final OptionalInt application;
+
+        Activation(int library, OptionalInt application) {
+            this.library = library;
+            this.application = application;
+        }
+
+        @Override
+        public void beginPass() {
+            census.forgetGroups();
+        }
+
+        @Override
+        public boolean visit(FoundGroup group) throws GroupFailure {
+            JsonNode listed = group.freshest().json().path("levels"); // absent on hosts of earlier releases
+            Levels active = LevelCensus.levelsIn(
+                    listed.isObject() ? listed : features(group).path("active"));
+            boolean below = !active.isAtLeast(wanted(active, library, application));
+            if (below) {
+                Replica source = group.followingLeader().get(0);
+                admin.http().beginWith(group.server(source));
+                active = LevelCensus.levelsIn(admin.group(group.id())
+                        .activate(OptionalInt.of(library), application)
+                        .path("active"));
+                raised++;
+            }
+            census.addGroup(group.id(), active);
+            return below;
+        }
+    }
+}

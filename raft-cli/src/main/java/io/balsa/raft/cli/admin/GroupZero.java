@@ -1,0 +1,48 @@
+package io.balsa.raft.cli.admin;
+
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.net.URI;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Without {@code --group}, the single-group commands act on a host's group 0. An operator must not take that for the cluster. */
+final class GroupZero {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private GroupZero() {}
+
+    /** Prints a command's result. If that covers only group 0 of multi-group hosts, it names the group and warns. */
+    static void print(ClusterOptions options, Output output, Object result, String text) {
+        if (options.namesGroup() || !namesHosts(options)) {
+            output.print(result, text);
+            return;
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("group", 0);
+        StrictJson.readObject(StrictJson.write(result)).forEachEntry(json::put);
+        output.print(json, "group 0: " + text);
+        output.warn("this covered only group 0, and none of the hosts' other groups; use --group N"
+                + (output.command().findOption("--all-groups") == null ? "" : " or --all-groups"));
+    }
+
+    /** The first server that answers decides. */
+    private static boolean namesHosts(ClusterOptions options) {
+        AdminClient client = options.cappedClient(PROBE_TIMEOUT);
+        for (URI server : options.servers()) {
+            try {
+                return client.host(server).group(0).has("host");
+            } catch (HttpCallException e) {
+                if (e.status() == 404 || e.isAccessDenied()) {
+                    return false;
+                }
+            }
+        }
+        return false;
+    }
+}
