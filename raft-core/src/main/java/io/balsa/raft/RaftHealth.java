@@ -7,8 +7,8 @@ import java.util.Objects;
  * A node's liveness and readiness, for load balancers and supervisors. Peer problems reflect this node's view.
  *
  * @param live whether the node is running; if not, restart it
- * @param ready whether it can serve: it is a member, knows a leader, has applied what it knows to be committed, or
- *     nearly, is not in quarantine, and its consensus, apply and load threads make progress
+ * @param ready whether it can serve: it is a member, knows a leader, has caught up since it started, has applied what it
+ *     knows to be committed, or nearly, is not in quarantine, and its consensus, apply and load threads make progress
  * @param problems conditions that need an operator's attention; empty if healthy
  */
 public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
@@ -27,7 +27,10 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         DISK_STALLED,
         /** The node is quarantined; see {@link Divergence}. */
         DIVERGED,
-        /** The applied index is far behind the commit index, or a snapshot is being restored or cannot be stored. */
+        /**
+         * The node is catching up after a start, its applied index is far behind the commit index, or a snapshot is being
+         * received or restored or cannot be stored.
+         */
         BEHIND,
         /** A peer has been silent too long. Reported by the leader. */
         PEER_SILENT,
@@ -45,7 +48,8 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         SESSIONS_FULL,
         /**
          * The node lost entries or its disk, and takes no part in elections until it has caught up with a leader. The
-         * leader also reports a follower that lost its disk.
+         * leader also reports a follower that lost its disk. An empty node reports this if it refuses to bootstrap because
+         * another member has the group's data.
          */
         CANNOT_VOTE,
         /** The stored log or snapshot is corrupt, and no new snapshot has replaced it yet. */

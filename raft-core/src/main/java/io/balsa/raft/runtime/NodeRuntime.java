@@ -579,7 +579,7 @@ public final class NodeRuntime implements RaftNode {
             return HealthCheck.stopped(
                     stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause()));
         }
-        return new HealthCheck(status(), parts, node.watchdog())
+        return new HealthCheck(status(), parts, node.watchdog(), node.catchUpGoal())
                 .judge(
                         meter.queues(status(), node.pendingBytes(), node.waitingReads()),
                         members(),

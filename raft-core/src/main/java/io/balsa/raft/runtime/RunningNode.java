@@ -525,6 +525,10 @@ public final class RunningNode implements Transport.Receiver {
         return problems;
     }
 
+    long catchUpGoal() {
+        return consensus.catchUp().goal();
+    }
+
     void batching(BatchConfig config) {
         consensus.batching(config);
     }

@@ -21,6 +21,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.storage.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +81,23 @@ class HealthTest {
         stepped.receive(new HeartbeatReply(term, THREE, ONE, 2, 99, 0));
 
         assertThat(node.health().has(RaftHealth.Kind.CANNOT_VOTE)).isTrue();
+    }
+
+    @Test
+    @DisplayName(
+            "is not ready until a started follower has what was committed without it, but stays ready over later gaps")
+    void catchingUp() {
+        try (SteppedNode follower = new SteppedNode(3).start()) {
+            follower.receive(SteppedNode.append(1, TWO, LogPosition.ZERO, 2, "a"));
+            seen.add(follower.node.health());
+            follower.receive(SteppedNode.append(1, TWO, new LogPosition(1, 1), 2, "b"));
+            seen.add(follower.node.health());
+            follower.receive(SteppedNode.append(1, TWO, new LogPosition(8, 1), 8, "after a lost frame"));
+            seen.add(follower.node.health());
+        }
+
+        assertThat(seen).extracting(RaftHealth::ready).containsExactly(false, true, true);
+        assertThat(seen.get(0).problems()).extracting(RaftHealth.Problem::kind).containsExactly(RaftHealth.Kind.BEHIND);
     }
 
     private List<NodeId> transferTargets() {

@@ -278,6 +278,19 @@ class InstallingSnapshotsTest {
     }
 
     @Test
+    @DisplayName("keeps the node from being ready until it is installed")
+    void notReadyMeanwhile() {
+        node.receive(piece(0, 1));
+        RaftHealth during = node.node.health();
+
+        node.receive(piece(1, content.length));
+
+        assertThat(during.ready()).isFalse();
+        assertThat(during.has(RaftHealth.Kind.BEHIND)).isTrue();
+        assertThat(node.node.health().problems()).isEmpty();
+    }
+
+    @Test
     @DisplayName("that was damaged on its way is received once more, from the beginning")
     void damaged() {
         byte[] other = content("state, of");

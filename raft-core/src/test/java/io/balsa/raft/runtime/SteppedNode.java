@@ -170,7 +170,17 @@ public final class SteppedNode implements AutoCloseable {
                 .preVote(false);
     }
 
+    /** Reports the peers as unreachable once, so that the first election does not wait for those that stay silent. */
     public SteppedNode start() {
+        startWaitingForPeers();
+        if (status().lastIndex() == 0) {
+            transport.peers.forEach(peer -> transport.receiver().onUnreachable(peer.id()));
+            agents.runAll();
+        }
+        return this;
+    }
+
+    SteppedNode startWaitingForPeers() {
         node.start();
         agents.runAll();
         return this;

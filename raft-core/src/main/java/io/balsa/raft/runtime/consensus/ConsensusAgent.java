@@ -15,6 +15,7 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.health.CatchUpWatch;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
@@ -40,6 +41,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private final NodeMessageRouter router;
     private final ConsensusMonitor monitor;
     private final FeatureCoordinator features;
+    private final CatchUpWatch catchUp = new CatchUpWatch();
     private final ByteBudget inboxBytes;
     private final @Nullable Quiescence quiescence; // only on a multi-group host, like the next
     private final @Nullable ElectionGate elections;
@@ -87,6 +89,10 @@ public final class ConsensusAgent extends AbstractAgent {
         this.reads = new ReadBatcher(requests.callbacks());
         inputs.put(new Input.Started());
         requests.callbacks().whenDue(this::afterCallbacks);
+    }
+
+    public CatchUpWatch catchUp() {
+        return catchUp;
     }
 
     // --- inputs; called by any thread ---
@@ -290,9 +296,14 @@ public final class ConsensusAgent extends AbstractAgent {
             }
             if (arrived.message instanceof NodeMessage message) {
                 router.receive(message);
-            } else {
+            } else if (features.gate().bootstrap().admits(arrived.message)) {
+                catchUp.onMessage(arrived.message);
                 step(new Input.Received(arrived.message));
             }
+        }
+        List<Message> votes = features.gate().bootstrap().takeVotes();
+        for (int i = 0; i < votes.size(); i++) {
+            step(new Input.Received(votes.get(i)));
         }
         return batch.size();
     }

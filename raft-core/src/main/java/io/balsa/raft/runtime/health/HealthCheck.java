@@ -24,9 +24,11 @@ public final class HealthCheck {
     private final NodeParts parts;
     private final RaftConfig config;
     private final Watchdog watchdog;
+    private final long catchUpGoal;
     private final List<Problem> problems = new ArrayList<>();
 
-    public HealthCheck(RaftStatus status, NodeParts parts, Watchdog watchdog) {
+    public HealthCheck(RaftStatus status, NodeParts parts, Watchdog watchdog, long catchUpGoal) {
+        this.catchUpGoal = catchUpGoal;
         this.status = status;
         this.parts = parts;
         this.config = parts.config();
@@ -63,22 +65,33 @@ public final class HealthCheck {
         for (Divergence divergence : divergences) {
             report(Kind.DIVERGED, "the state machine of " + divergence.server() + " has diverged: " + divergence);
         }
-        long toApply = queues.entriesToApply();
-        if (toApply > MANY_ENTRIES) {
-            report(Kind.BEHIND, toApply + " committed entries are not applied yet");
-        }
-        boolean restoring = watchdog.isRestoring();
-        if (restoring) {
-            report(Kind.BEHIND, "the state machine is being restored from a snapshot");
-        }
+        boolean current = checkProgress(queues.entriesToApply());
         members.forEach(this::checkPeer);
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));
         AddressReport.problems(parts, status).forEach(problem -> report(Kind.ADDRESS, problem));
         boolean diverged = divergences.stream()
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));
-        boolean ready = isMember && status.leader().isPresent() && toApply <= MANY_ENTRIES && !diverged;
-        return new RaftHealth(true, ready && !restoring && watchdog.canServe() && hostStall.isEmpty(), problems);
+        boolean ready = isMember && status.leader().isPresent() && current && !diverged;
+        return new RaftHealth(true, ready && watchdog.canServe() && hostStall.isEmpty(), problems);
+    }
+
+    /** Whether the state machine is recent enough to serve. */
+    private boolean checkProgress(long toApply) {
+        int known = problems.size();
+        if (status.commitIndex() < catchUpGoal) {
+            report(
+                    Kind.BEHIND,
+                    "this server is catching up: it has " + status.commitIndex() + " of at least " + catchUpGoal
+                            + " committed entries");
+        }
+        if (toApply > MANY_ENTRIES) {
+            report(Kind.BEHIND, toApply + " committed entries are not applied yet");
+        }
+        if (watchdog.isRestoring()) {
+            report(Kind.BEHIND, "the state machine is being restored from a snapshot");
+        }
+        return problems.size() == known;
     }
 
     private void checkPeer(MemberStatus member) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +83,7 @@ public final class HistoryGate {
     private final RaftCore core;
     private final GroupLog log;
     private final HistoryRules rules;
+    private final BootstrapGuard bootstrap;
     private final Transport transport;
     private final SupportedLevels supported;
     private final Clock clock;
@@ -101,8 +103,13 @@ public final class HistoryGate {
         transport = parts.transport();
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
+        bootstrap = new BootstrapGuard(core, clock, timeoutNanos);
         nextRoundNanos = clock.nanoTime();
         view = currentView();
+    }
+
+    public BootstrapGuard bootstrap() {
+        return bootstrap;
     }
 
     /** Must run before the Ready's messages are sent. */
@@ -168,6 +175,7 @@ public final class HistoryGate {
         }
         Link link = link(message.from());
         learn(link, peer, message);
+        bootstrap.observe(peer, message);
         HistoryRules.Verdict verdict = rules.judge(peer, message);
         boolean refusedByPeer = message instanceof PreVoteReply reply
                 && LevelProbe.matches(reply)
@@ -230,10 +238,14 @@ public final class HistoryGate {
     /** The peer may come back running another release. */
     public void onUnreachable(NodeId peer) {
         link(peer).release = Release.UNKNOWN;
+        bootstrap.onUnreachable(peer);
     }
 
-    /** Finds members that are silent because they cannot decode stamps. */
+    /** Finds members that are silent because they cannot decode stamps, and asks those that a bootstrap waits for. */
     public void probeUnknownMembers(long nowNanos) {
+        for (NodeId voter : bootstrap.awaited()) {
+            probeIfDue(link(voter), voter);
+        }
         boolean passive = core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER;
         if (nowNanos - nextRoundNanos < 0 || passive || !log.latest().history().exists()) {
             return;
@@ -317,6 +329,8 @@ public final class HistoryGate {
     }
 
     public List<RaftHealth.Problem> problems() {
-        return links.values().stream().flatMap(link -> recent(link).stream()).toList();
+        return Stream.concat(
+                        bootstrap.problem().stream(), links.values().stream().flatMap(link -> recent(link).stream()))
+                .toList();
     }
 }

@@ -42,9 +42,11 @@ final class HostSnapshotsTest {
             receiver.join(group, THREE.subList(0, 1)).join();
         }
 
+        // A new group refuses changes while it records its store and activates its levels.
         sender.groups()
-                .forEach(group ->
-                        sender.group(group).membership().addLearner(2, "host2").join());
+                .forEach(group -> Hosts.eventually(
+                        () -> assertThat(sender.group(group).membership().addLearner(2, "host2"))
+                                .succeedsWithin(PATIENCE)));
 
         sender.groups().forEach(group -> cluster.awaitCall(group, "restored"));
     }

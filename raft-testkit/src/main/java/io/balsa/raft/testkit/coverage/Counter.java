@@ -168,6 +168,8 @@ public enum Counter {
 
     /** A node of another history met a cluster, was refused and kept its data. */
     FOREIGN_HISTORIES_REFUSED("foreign histories refused", 100),
+    /** A majority lost its disks, and did not bootstrap over the survivor's data. */
+    SECOND_BOOTSTRAPS_REFUSED("second bootstraps refused", 20),
     /** A rolling upgrade ended with all nodes at the new levels. */
     LEVELS_ACTIVATED("feature levels activated", 50),
 

@@ -168,6 +168,8 @@ public final class ClusterRun {
             new UpgradeScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
         } else if (plan.has(Trait.DURABLE) && draws.chance(0.4)) {
             new DatabaseScenario(new LifecycleCluster(plan.seed(), trace), draws, coverage).run();
+        } else if (draws.chance(0.05)) {
+            new LostMajorityScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
         }
     }
 

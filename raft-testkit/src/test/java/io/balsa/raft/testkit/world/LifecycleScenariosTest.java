@@ -39,6 +39,7 @@ final class LifecycleScenariosTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             try {
                 new HistoryScenario(new LifecycleCluster(seed, Optional.empty()), new Draws(seed)).run(coverage);
+                new LostMajorityScenario(new LifecycleCluster(seed, Optional.empty()), new Draws(seed)).run(coverage);
                 new UpgradeScenario(new LifecycleCluster(seed, Optional.empty()), new Draws(seed)).run(coverage);
             } catch (Violation found) {
                 violations.add("seed " + seed + ": " + found.getMessage());
@@ -47,6 +48,7 @@ final class LifecycleScenariosTest {
 
         assertThat(violations).isEmpty();
         assertThat(coverage.of(Counter.FOREIGN_HISTORIES_REFUSED)).isEqualTo(SEEDS);
+        assertThat(coverage.of(Counter.SECOND_BOOTSTRAPS_REFUSED)).isEqualTo(SEEDS);
     }
 
     @Test

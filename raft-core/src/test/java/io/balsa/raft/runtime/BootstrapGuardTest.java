@@ -1,0 +1,119 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.SteppedNode.ONE;
+import static io.balsa.raft.runtime.SteppedNode.THREE;
+import static io.balsa.raft.runtime.SteppedNode.TWO;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("An empty node")
+final class BootstrapGuardTest {
+
+    private final SteppedNode node = new SteppedNode(3).startWaitingForPeers();
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void leadsOnlyOnceTheLastVoterHasReplied() {
+        campaignWithTheVoteOfTwo();
+        boolean ledEarly = node.status().isLeader();
+
+        node.receive(new RequestVoteReply(node.status().term(), THREE, ONE, false));
+
+        assertThat(ledEarly).isFalse();
+        assertThat(node.status().isLeader()).isTrue();
+    }
+
+    @Test
+    void doesNotWaitForAnUnreachableVoter() {
+        campaignWithTheVoteOfTwo();
+
+        node.transport.receiver().onUnreachable(THREE);
+        node.agents.runAll();
+
+        assertThat(node.status().isLeader()).isTrue();
+    }
+
+    @Test
+    void stopsWaitingForASilentVoter() {
+        campaignWithTheVoteOfTwo();
+
+        campaignWithTheVoteOfTwo();
+
+        assertThat(node.status().isLeader()).isTrue();
+    }
+
+    @Test
+    void neverLeadsAfterAMemberWithDataHasReplied() {
+        campaignWithTheVoteOfTwo();
+
+        receiveFromSurvivor(new RequestVoteReply(node.status().term(), THREE, ONE, false));
+        node.transport.receiver().onUnreachable(THREE);
+        campaignWithTheVoteOfTwo();
+
+        assertThat(node.status().lastIndex()).isZero();
+        assertThat(node.node.health().problems())
+                .filteredOn(problem -> problem.kind() == RaftHealth.Kind.CANNOT_VOTE)
+                .singleElement()
+                .asString()
+                .contains("node 3 has the group's data", "Quorum loss");
+    }
+
+    @Test
+    void votesForTheMemberWithDataButNotForAnEmptyOne() {
+        receiveFromSurvivor(new RequestVote(5, THREE, ONE, new LogPosition(9, 4)));
+        node.receive(new RequestVote(6, TWO, ONE, LogPosition.ZERO));
+
+        assertThat(node.transport.takeSent())
+                .filteredOn(message -> message instanceof RequestVoteReply vote && vote.granted())
+                .extracting(Message::to)
+                .containsExactly(THREE);
+    }
+
+    @Test
+    void stopsReportingItsRefusalOnceItHasEntries() {
+        receiveFromSurvivor(new RequestVote(5, THREE, ONE, new LogPosition(9, 4)));
+        node.receive(new RequestVote(5, TWO, ONE, LogPosition.ZERO));
+        boolean reported = node.node.health().has(RaftHealth.Kind.CANNOT_VOTE);
+
+        receiveFromSurvivor(SteppedNode.append(5, THREE, LogPosition.ZERO, 0, "a"));
+
+        assertThat(reported).isTrue();
+        assertThat(node.node.health().has(RaftHealth.Kind.CANNOT_VOTE)).isFalse();
+    }
+
+    private void campaignWithTheVoteOfTwo() {
+        node.advance(Duration.ofSeconds(3));
+        node.receive(new RequestVoteReply(node.status().term(), TWO, ONE, true));
+    }
+
+    private void receiveFromSurvivor(Message message) {
+        Stamp stamp =
+                new Stamp(new History(7, false, List.of()), true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0);
+        Frame frame =
+                new Frame(Sender.GROUP, Lane.URGENT, Sender.prepend(stamp.encode(), MessageCodec.encode(message)));
+        node.transport.receive(THREE, Sender.GROUP, frame.joined());
+        node.agents.runAll();
+    }
+}
