@@ -41,7 +41,8 @@ public final class MembersCommand implements Callable<Integer> {
     public Integer call() throws CommandFailure {
         Survey survey = options.survey(AdminClient::members);
         JsonNode members = survey.reports().stream()
-                .max(Comparator.comparingLong(MembersCommand::rank))
+                .max(Comparator.comparingLong(MembersCommand::rank)
+                        .thenComparingLong(answer -> answer.path("index").asLong(0)))
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILED,
                         "no server answers: "

@@ -6,10 +6,10 @@ import io.balsa.raft.remote.admin.ServerUrls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -45,7 +45,9 @@ public final class ClusterOptions {
                     "The Raft group, on servers that host several (default: 0; for status, doctor and verify, all).")
     private @Nullable Integer group;
 
-    private final Map<Duration, AdminClient> clients = new HashMap<>();
+    private record Route(List<URI> servers, Duration limit) {}
+
+    private final Map<Route, AdminClient> clients = new ConcurrentHashMap<>();
 
     @Mixin
     private final CredentialOptions credentials = new CredentialOptions();
@@ -127,10 +129,15 @@ public final class ClusterOptions {
     }
 
     private AdminClient clientWith(Duration limit) {
+        return clientOf(servers(), limit);
+    }
+
+    /** A client of other servers than those in {@code --cluster}, with the same credentials. */
+    public AdminClient clientOf(List<URI> servers, Duration limit) {
         return clients.computeIfAbsent(
-                limit,
+                new Route(servers, limit),
                 key -> credentials
-                        .builderFor(servers())
+                        .builderFor(servers)
                         .group(group())
                         .timeout(limit)
                         .build());

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Diagnoses a cluster from its health reports. The first matching finding wins; causes precede symptoms. */
 public final class Doctor {
@@ -42,7 +43,12 @@ public final class Doctor {
         /** A server reports a problem that has no finding of its own. */
         UNHEALTHY(22),
         /** A server holds the data of another cluster with the same name. */
-        FOREIGN_HISTORY(23);
+        FOREIGN_HISTORY(23),
+        /** A server runs, but no other has ever reached it at its address. */
+        WRONG_ADDRESS(24),
+        /** The answers to {@code --may-stop}. */
+        SAFE_TO_STOP(0),
+        UNSAFE_TO_STOP(25);
 
         private final int exitCode;
 
@@ -69,16 +75,20 @@ public final class Doctor {
     private final int silent;
     private final Set<Long> voters;
     private final Set<Long> answering;
+    private final GroupFindings groups;
 
     /** From the reports of all servers that answer, and how many were asked and do not. */
-    Doctor(Collection<ServerReport> reports, int silent) {
+    Doctor(Collection<ServerReport> reports, int silent, Census census) {
         this.reports = reports;
         this.hosts = reports.stream().flatMap(report -> report.host().stream()).toList();
         this.silent = silent;
-        this.voters = reports.stream()
-                .flatMap(report -> report.voters().stream())
-                .collect(Collectors.toCollection(TreeSet::new));
+        this.voters = census.groups().isEmpty()
+                ? reports.stream()
+                        .flatMap(report -> report.voters().stream())
+                        .collect(Collectors.toCollection(TreeSet::new))
+                : census.voters();
         this.answering = reports.stream().map(ServerReport::id).collect(Collectors.toCollection(TreeSet::new));
+        this.groups = new GroupFindings(census, answering, !hosts.isEmpty());
     }
 
     Diagnosis diagnose() {
@@ -88,18 +98,23 @@ public final class Doctor {
         return wrongCluster()
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
                 .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
-                .or(hosts.isEmpty() ? this::tooFewVoters : this::groupWithoutQuorum)
+                .or(groups::lostQuorum)
+                .or(hosts.isEmpty() ? this::tooFewVoters : () -> groups.withoutQuorum(unasked()))
                 .or(() ->
                         ownProblem("DISK_FULL", Finding.DISK_FULL, "free disk space; the server resumes automatically"))
                 .or(() -> ownProblem(
                         "DISK_STALLED", Finding.DISK_STALLED, "check the disk; another server leads meanwhile"))
                 .or(() -> ownProblem("DIVERGED", Finding.DIVERGED, "see the log of that server"))
+                .or(groups::missingReplica)
+                .or(this::wrongAddress)
                 .or(this::brokenLinks)
-                .or(() -> ownProblem("BEHIND", Finding.LAGGING, "its state machine is slower than the others"))
+                .or(() -> ownProblem("BEHIND", Finding.LAGGING, "wait for it, and do not stop another server"))
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))
                 .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
-                .or(hosts.isEmpty() ? this::noLeader : this::groupWithoutLeader)
+                .or(groups::lag)
+                .or(hosts.isEmpty() ? this::noLeader : groups::withoutLeader)
                 .or(this::missingServers)
+                .or(groups::outsider)
                 .or(this::anyProblem)
                 .or(this::unaskedVoters)
                 .orElseGet(() -> new Diagnosis(Finding.HEALTHY, "all " + answering.size() + " servers are healthy"));
@@ -164,34 +179,6 @@ public final class Doctor {
         return "see its log, then " + (onlyGroups ? "use 'group restart'" : "restart it");
     }
 
-    /** A majority of all hosts means nothing: each group needs a majority of its own voters. */
-    private Optional<Diagnosis> groupWithoutQuorum() {
-        for (ServerReport.Host host : hosts) {
-            for (Map.Entry<List<Long>, Integer> group : host.leaderless().entrySet()) {
-                List<Long> absent = group.getKey().stream()
-                        .filter(id -> !answering.contains(id))
-                        .toList();
-                if (2 * absent.size() >= group.getKey().size()) {
-                    return found(
-                            Finding.NO_QUORUM,
-                            "no quorum for the groups with the voters " + group.getKey() + ", such as group "
-                                    + group.getValue() + "; start " + absent + unasked());
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<Diagnosis> groupWithoutLeader() {
-        return hosts.stream()
-                .flatMap(host -> host.leaderless().values().stream())
-                .findFirst()
-                .flatMap(group -> found(
-                        Finding.ELECTION,
-                        "a replica of group " + group
-                                + " knows no leader: retry in a few seconds, then see 'group list --problems'"));
-    }
-
     private Set<Long> missing() {
         Set<Long> missing = new TreeSet<>(voters);
         missing.removeAll(answering);
@@ -213,22 +200,42 @@ public final class Doctor {
         return wereAllAsked() ? "" : ", but not all of the voters " + voters + " were asked: name them in --cluster";
     }
 
+    /** A firewall looks the same, but a link that has worked before rules a mistyped address out. */
+    private Optional<Diagnosis> wrongAddress() {
+        for (ServerReport to : reports) {
+            List<ServerReport.BrokenLink> links = reports.stream()
+                    .flatMap(from -> Stream.ofNullable(from.broken().get(to.id())))
+                    .toList();
+            if (!links.isEmpty()
+                    && to.leader().isEmpty()
+                    && links.stream().allMatch(ServerReport.BrokenLink::neverWorked)) {
+                return found(
+                        Finding.WRONG_ADDRESS,
+                        "server " + to.id() + " runs, but has never been reached at "
+                                + links.get(0).address() + ": "
+                                + links.get(0).reason() + "; if it listens elsewhere, 'readdress' or 'remove' it,"
+                                + " and otherwise check its firewall and TLS settings");
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Between servers that run: from whom to whom. */
     private Optional<Diagnosis> brokenLinks() {
         for (ServerReport from : reports) {
             for (ServerReport to : reports) {
-                if (from.broken().containsKey(to.id())) {
-                    boolean both = to.broken().containsKey(from.id());
-                    String reason = from.broken().get(to.id());
-                    return both
+                ServerReport.BrokenLink link = from.broken().get(to.id());
+                if (link != null) {
+                    return to.broken().containsKey(from.id())
                             ? found(
                                     Finding.PARTITION,
                                     "servers " + from.id() + " and " + to.id()
-                                            + " are running but cannot reach each other: " + reason)
+                                            + " are running but cannot reach each other: " + link.reason())
                             : found(
                                     Finding.ONE_WAY_LINK,
-                                    "one-way partition: server " + from.id() + " cannot reach server " + to.id() + ": "
-                                            + reason);
+                                    "server " + from.id() + " cannot reach server " + to.id() + ": " + link.reason()
+                                            + "; check that it listens on " + link.address()
+                                            + ", and the network in that direction");
                 }
             }
         }

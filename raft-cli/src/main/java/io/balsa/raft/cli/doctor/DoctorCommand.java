@@ -3,17 +3,28 @@ package io.balsa.raft.cli.doctor;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.host.Hosts;
+import io.balsa.raft.cli.host.Replica;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.text.Lists;
+import io.balsa.raft.text.Numbers;
 import java.io.PrintWriter;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
@@ -28,7 +39,7 @@ import tools.jackson.databind.JsonNode;
         description = "Checks each server's health and diagnoses the cluster.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:every voter answered, and no server reports a problem",
+            "0:every voter answered and has caught up, and no server reports a problem; or --may-stop agrees",
             "1:a server refused the credentials",
             "10:no server answers",
             "11:the servers belong to different clusters",
@@ -38,14 +49,25 @@ import tools.jackson.databind.JsonNode;
             "15:a disk is full",
             "16:a disk is stalled",
             "17:a state machine has diverged",
-            "18:a server lags far behind",
+            "18:a server has not caught up",
             "19:the cluster works, but a server is down",
             "20:no leader is elected",
             "21:not every voter was asked",
             "22:a server reports another problem",
-            "23:a server holds data of another cluster with the same name"
+            "23:a server holds data of another cluster with the same name",
+            "24:a server has never been reached at its address",
+            "25:--may-stop: a group would lose its quorum"
         })
 public final class DoctorCommand implements Callable<Integer> {
+
+    /** With these findings, the reports say nothing reliable about any quorum. */
+    private static final Set<Doctor.Finding> BLIND =
+            Set.of(Doctor.Finding.NOBODY_ANSWERS, Doctor.Finding.WRONG_CLUSTER, Doctor.Finding.FOREIGN_HISTORY);
+
+    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final long LONGEST_PAUSE_MILLIS = 1000;
+
+    private Doctor.Finding awaited = Doctor.Finding.HEALTHY;
 
     @Mixin
     private final ClusterOptions options = new ClusterOptions();
@@ -53,33 +75,92 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the finding and each server's report as JSON.")
     private boolean json;
 
+    @Option(
+            names = "--may-stop",
+            paramLabel = "ID,...",
+            description = "Only answer whether every group keeps a working quorum if these servers stop now.")
+    private @Nullable String mayStop;
+
+    @Option(names = "--wait", paramLabel = "DURATION", description = "Repeat the check until it passes, for this long.")
+    private Duration wait = Duration.ZERO;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
+    private record Examination(Doctor.Diagnosis diagnosis, List<String> problems, Map<String, Object> answers) {}
+
     @Override
-    public Integer call() {
-        List<ServerReport> reports = new ArrayList<>();
+    public Integer call() throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        Set<Long> stopping = new TreeSet<>();
+        if (mayStop != null) {
+            Lists.parse(mayStop)
+                    .forEach(id -> stopping.add(NodeId.of(Numbers.parseLong(id)).value()));
+            if (stopping.isEmpty()) {
+                throw new IllegalArgumentException("--may-stop needs the id of a server");
+            }
+        }
+        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+            Examination result = examine(stopping);
+            int exitCode = result.diagnosis.finding().exitCode();
+            if (exitCode == 0
+                    || Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(wait) >= 0) {
+                print(result.diagnosis, result.problems, result.answers);
+                return exitCode;
+            }
+            if (result.diagnosis.finding() != awaited) {
+                awaited = result.diagnosis.finding();
+                spec.commandLine().getErr().println(spec.root().name() + ": waiting: " + result.diagnosis.sentence());
+            }
+            TimeUnit.MILLISECONDS.sleep(pause);
+        }
+    }
+
+    private Examination examine(Set<Long> stopping) throws InterruptedException {
+        Map<URI, ServerReport> reports = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
         Map<String, Object> answers = new LinkedHashMap<>();
         for (Survey.Response response :
                 options.surveyHosts(DoctorCommand::health).responses()) {
             String server = response.server().toString();
             if (response.report().isPresent()) {
-                reports.add(ServerReport.of(response.report().get()));
+                reports.put(response.server(), ServerReport.of(response.report().get()));
                 answers.put(server, response.report().get());
             } else {
                 failures.add(response.error());
                 answers.put(server, Map.of("error", response.error()));
             }
         }
-        Doctor doctor = new Doctor(reports, failures.size());
+        Census census = Census.take(() -> replicas(reports, failures));
+        Doctor doctor = new Doctor(reports.values(), failures.size(), census);
         Doctor.Diagnosis diagnosis = doctor.diagnose();
-        print(
+        if (!stopping.isEmpty() && !BLIND.contains(diagnosis.finding())) {
+            diagnosis = new StopCheck(stopping, reports.values(), census).diagnose();
+        }
+        return new Examination(
                 diagnosis,
                 Stream.concat(doctor.problems().stream(), failures.stream()).toList(),
                 answers);
-        return diagnosis.finding().exitCode();
+    }
+
+    /** A server that stops answering moves from the reports to the failures. */
+    private List<Replica> replicas(Map<URI, ServerReport> reports, List<String> failures) {
+        List<Replica> replicas = new ArrayList<>();
+        AdminClient client = options.client();
+        Map.copyOf(reports).forEach((server, report) -> {
+            try {
+                if (report.host().isEmpty()) {
+                    replicas.add(Replica.ofNode(options.group(), client.health(server)));
+                } else if (report.host().get().live()) {
+                    replicas.addAll(Hosts.list(client.host(server), HostClient.Filter.ALL, 0, Long.MAX_VALUE));
+                }
+            } catch (HttpCallException e) {
+                reports.remove(server);
+                failures.add(String.valueOf(e.getMessage()));
+            }
+        });
+        return replicas;
     }
 
     private static JsonNode health(AdminClient client, URI server) {
@@ -101,7 +182,7 @@ public final class DoctorCommand implements Callable<Integer> {
             all.put("servers", answers);
             out.println(StrictJson.line(all));
         } else {
-            String colour = diagnosis.finding() == Doctor.Finding.HEALTHY ? "green" : "red";
+            String colour = diagnosis.finding().exitCode() == 0 ? "green" : "red";
             out.println(
                     Ansi.AUTO.string("@|" + colour + " " + diagnosis.finding() + "|@") + ": " + diagnosis.sentence());
             problems.stream()

@@ -3,8 +3,6 @@ package io.balsa.raft.cli.doctor;
 import io.balsa.raft.cli.common.Survey;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,26 +27,19 @@ record ServerReport(
         OptionalLong leader,
         Set<Long> voters,
         Map<String, String> problems,
-        Map<Long, String> broken,
+        Map<Long, BrokenLink> broken,
         Map<Long, Long> lags,
         Optional<Host> host) {
 
-    /** What only a multi-group host reports: for each set of voters, one of their groups that has no leader. */
-    record Host(boolean live, Map<List<Long>, Integer> leaderless) {
+    /** What only a multi-group host reports. */
+    record Host(boolean live) {}
 
-        static Host of(JsonNode json) {
-            Map<List<Long>, Integer> leaderless = new LinkedHashMap<>();
-            for (JsonNode example : json.path("leaderless")) {
-                leaderless.put(
-                        example.path("voters")
-                                .valueStream()
-                                .map(JsonNode::asLong)
-                                .toList(),
-                        example.path("group").asInt());
-            }
-            return new Host(json.path("live").asBoolean(false), leaderless);
-        }
-    }
+    /**
+     * A link that is down. Older releases report only the reason.
+     *
+     * @param neverWorked whether no connection to that address has ever been opened
+     */
+    record BrokenLink(String reason, String address, boolean neverWorked) {}
 
     static ServerReport of(JsonNode json) {
         Set<Long> voters = new HashSet<>();
@@ -71,11 +62,16 @@ record ServerReport(
         if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
             problems.put("NOT_READY", "it is not ready to serve");
         }
-        Map<Long, String> broken = new TreeMap<>();
+        Map<Long, BrokenLink> broken = new TreeMap<>();
         for (JsonNode link : json.path("links")) {
             String problem = link.path("problem").asString("");
             if (!link.path("state").asString("").equals("connected") && !problem.isEmpty()) {
-                broken.put(link.path("peer").asLong(), problem);
+                broken.put(
+                        link.path("peer").asLong(),
+                        new BrokenLink(
+                                problem,
+                                link.path("address").asString("its address"),
+                                link.path("connections").asLong(1) == 0));
             }
         }
         JsonNode leader = json.path("leaderId");
@@ -88,7 +84,9 @@ record ServerReport(
                 problems,
                 broken,
                 lags,
-                Optional.of(json).filter(Survey::isOfHost).map(Host::of));
+                Optional.of(json)
+                        .filter(Survey::isOfHost)
+                        .map(host -> new Host(host.path("live").asBoolean(false))));
     }
 
     /** What it says of a problem of this kind, if it has it. */

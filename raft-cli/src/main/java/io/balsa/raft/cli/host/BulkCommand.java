@@ -5,6 +5,7 @@ import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,6 +24,8 @@ abstract class BulkCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec spec;
 
+    private long nextProgressNanos = System.nanoTime();
+
     /** Prints the tally and returns the exit code. */
     final int report(String action, Tally tally) {
         String text = action + " " + tally.succeeded() + (tally.succeeded() == 1 ? " group" : " groups")
@@ -34,6 +37,14 @@ abstract class BulkCommand implements Callable<Integer> {
 
     final void print(Object value, String text) {
         spec.commandLine().getOut().println(json ? StrictJson.line(value) : text);
+    }
+
+    /** Prints at most one line a second. */
+    final synchronized void progress(String line) {
+        if (System.nanoTime() - nextProgressNanos >= 0) {
+            nextProgressNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+            warn(line);
+        }
     }
 
     final void warn(String line) {

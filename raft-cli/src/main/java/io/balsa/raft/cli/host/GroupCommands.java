@@ -2,19 +2,17 @@ package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.cluster.Member;
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.text.Lists;
 import io.balsa.raft.text.Numbers;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = "Lists, creates and deletes the groups of multi-group hosts.",
         subcommands = {
             GroupListCommand.class,
-            GroupCommands.Create.class,
+            CreateGroupCommand.class,
             GroupCommands.Join.class,
             GroupCommands.Restart.class,
             GroupCommands.Delete.class,
@@ -101,56 +99,6 @@ public final class GroupCommands {
         }
     }
 
-    @Command(name = "create", description = "Bootstraps groups on all their hosts. If it is interrupted, repeat it.")
-    static final class Create extends EachGroup {
-
-        @Option(
-                names = "--hosts",
-                required = true,
-                paramLabel = "ID[=ADDRESS],...",
-                description = "The voters. A host that is in no group yet needs its peer address.")
-        private String members = "";
-
-        Create() {
-            super("created");
-        }
-
-        @Override
-        Step prepare(Hosts hosts) throws CommandFailure {
-            Membership initial = Membership.ofVoters(
-                    Lists.parse(members).stream().map(hosts::member).toList());
-            List<Member> voters = List.copyOf(initial.members().values());
-            if (voters.stream().map(Member::address).distinct().count() < voters.size()) {
-                throw new IllegalArgumentException("two hosts have the same address: " + members);
-            }
-            for (Member voter : voters) {
-                hosts.require(voter.id().value());
-            }
-            hosts.errors().forEach(error -> warn("cannot check every host for duplicate ids: " + error));
-            return group -> create(hosts, group, voters);
-        }
-
-        /** A host knows only its own replicas, so it cannot tell that other hosts use the id. */
-        private static void create(Hosts hosts, int group, List<Member> voters) throws CommandFailure {
-            Set<Long> missing =
-                    voters.stream().map(voter -> voter.id().value()).collect(Collectors.toCollection(TreeSet::new));
-            for (Replica replica : hosts.ask(group)) {
-                if (replica.isDeleted()) {
-                    throw new CommandFailure(ExitCode.FAILED, replica.problem());
-                }
-                if (replica.isStored()) {
-                    missing.remove(replica.host());
-                    if (missing.isEmpty() || !replica.members().equals(voters)) {
-                        throw new CommandFailure(ExitCode.FAILED, "it already exists on host " + replica.host());
-                    }
-                }
-            }
-            for (long id : missing) {
-                hosts.require(id).create(group, voters);
-            }
-        }
-    }
-
     /** A command for the replicas on one host. */
     abstract static class OnHost extends EachGroup {
 
@@ -162,7 +110,10 @@ public final class GroupCommands {
         }
     }
 
-    @Command(name = "join", description = "Starts empty replicas. Then make the host a member with 'add --group N'.")
+    @Command(
+            name = "join",
+            description =
+                    "Starts empty replicas. Unless the host is a member already, make it one with 'add --group N'.")
     static final class Join extends OnHost {
 
         Join() {
@@ -173,13 +124,16 @@ public final class GroupCommands {
         Step prepare(Hosts hosts) throws CommandFailure {
             HostClient target = hosts.require(host);
             return group -> {
-                Replica replica = Collections.max(hosts.replicas(group), Replica.FRESHNESS);
-                if (replica.member(host).isPresent()) {
-                    throw new CommandFailure(
-                            ExitCode.FAILED,
-                            "host " + host + " is already a member; if it lost its replica, remove it first");
+                GroupView view = hosts.view(group);
+                Optional<String> loss = view.lostQuorum(hosts.running().keySet());
+                if (loss.isPresent()) {
+                    throw new CommandFailure(ExitCode.FAILED, loss.get());
                 }
-                target.join(group, replica.members());
+                if (view.on(host).isEmpty()) {
+                    target.join(group, view.seedsFor(host));
+                } else {
+                    warn("group " + group + " already has a replica on host " + host);
+                }
             };
         }
     }

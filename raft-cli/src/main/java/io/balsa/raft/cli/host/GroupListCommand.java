@@ -8,10 +8,13 @@ import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,19 +74,31 @@ final class GroupListCommand implements Callable<Integer> {
             out.println(StrictJson.line(
                     Map.of("groups", page.stream().map(Replica::json).toList(), "next", next)));
         } else {
-            Map<Integer, String> firstProblems = new HashMap<>();
-            replicas.stream()
-                    .filter(replica -> !replica.problem().isEmpty())
-                    .forEach(replica -> firstProblems.putIfAbsent(
-                            replica.group(), "host " + replica.host() + ": " + replica.problem()));
+            SortedMap<Integer, GroupView> listed = GroupView.of(replicas);
             out.println(String.format(FORMAT, "group", "leader", "term", "committed", "hosts", "problem"));
-            page.forEach(replica -> out.println(line(replica, firstProblems.getOrDefault(replica.group(), ""))));
+            for (Replica replica : page) {
+                out.println(line(hosts, Objects.requireNonNull(listed.get(replica.group()))));
+            }
             next.ifPresent(id -> out.println("more groups follow: use --from " + id + ", --limit or --problems"));
         }
         hosts.errors()
                 .forEach(
                         error -> spec.commandLine().getErr().println(spec.root().name() + ": " + error));
         return host != null || hosts.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /** A replica with a problem may be obsolete, which only the others can tell. */
+    private static String line(Hosts hosts, GroupView listed) throws CommandFailure {
+        List<Replica> troubled = listed.replicas().values().stream()
+                .filter(replica -> !replica.problem().isEmpty())
+                .toList();
+        if (troubled.isEmpty()) {
+            return line(listed.current(), "");
+        }
+        GroupView group = hosts.view(listed.group());
+        Replica first = Collections.min(troubled, Comparator.comparing(group::isOutsider));
+        String problem = group.isOutsider(first) && first.hasLived() ? "its replica is obsolete" : first.problem();
+        return line(group.current(), "host " + first.host() + ": " + problem);
     }
 
     private static String line(Replica replica, String problem) {

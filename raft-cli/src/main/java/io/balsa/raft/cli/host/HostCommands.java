@@ -12,11 +12,13 @@ import picocli.CommandLine.Parameters;
 /** {@code balsa host}: operations on all groups of a host. */
 @Command(
         name = "host",
-        description = "Balances, drains and replaces multi-group hosts.",
+        description = "Balances, drains, fills, empties and replaces multi-group hosts.",
         subcommands = {
             HostCommands.Balance.class,
             HostCommands.Drain.class,
             HostCommands.Undrain.class,
+            SpreadCommand.class,
+            RejoinHostCommand.class,
             ReplaceHostCommand.class
         })
 public final class HostCommands {
@@ -50,14 +52,17 @@ public final class HostCommands {
         }
     }
 
+    static Tally balance(Hosts hosts) throws InterruptedException {
+        return untilSettled(round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
+    }
+
     @Command(name = "balance", description = "Spreads leaders evenly over the running hosts that are not draining.")
     static final class Balance extends BulkCommand {
 
         @Override
         public Integer call() throws CommandFailure, InterruptedException {
             Hosts hosts = new Hosts(options);
-            Tally tally =
-                    untilSettled(round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
+            Tally tally = balance(hosts);
             hosts.errors().forEach(tally::error);
             return report("moved the leader of", tally);
         }

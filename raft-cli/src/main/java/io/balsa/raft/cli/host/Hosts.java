@@ -14,7 +14,10 @@ import io.balsa.raft.text.Numbers;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,15 +29,19 @@ public final class Hosts {
 
     static final int PAGE_ROWS = 1000;
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(6);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final SortedMap<Long, HostClient> clients = new TreeMap<>();
     private final SortedMap<Long, Member> members = new TreeMap<>();
+    private final Map<Long, URI> servers = new TreeMap<>();
+    private final ClusterOptions options;
     private final List<String> errors = new ArrayList<>();
 
     public Hosts(ClusterOptions options) throws CommandFailure {
         if (options.namesGroup()) {
             throw new CommandFailure(ExitCode.USAGE, "this command does not take --group");
         }
+        this.options = options;
         AdminClient admin = options.client(DEFAULT_TIMEOUT);
         Survey survey = options.surveyHosts(Hosts::notAHost);
         survey.requireOneCluster();
@@ -43,6 +50,7 @@ public final class Hosts {
                     response.report().filter(report -> report.path("live").asBoolean(false));
             if (running.isPresent()) {
                 clients.putIfAbsent(running.get().path("id").asLong(), admin.host(response.server()));
+                servers.putIfAbsent(running.get().path("id").asLong(), response.server());
                 Replica.membersIn(running.get())
                         .forEach(member -> members.put(member.id().value(), member));
             } else {
@@ -78,6 +86,13 @@ public final class Hosts {
         return client;
     }
 
+    /** A client that asks this host first, and then the others. */
+    AdminClient admin(long id) {
+        List<URI> order = new ArrayList<>(servers.values());
+        order.sort(Comparator.comparing(server -> !server.equals(servers.get(id))));
+        return options.clientOf(order, REQUEST_TIMEOUT);
+    }
+
     /** Parses {@code ID=ADDRESS}, or the id of a host whose address some group knows. */
     Member member(String text) {
         if (text.contains("=")) {
@@ -106,6 +121,18 @@ public final class Hosts {
                             : "it has no replica on hosts " + clients.keySet());
         }
         return reports.stream().filter(Replica::isStored).toList();
+    }
+
+    /** One group, which must have a stored replica. */
+    public GroupView view(int group) throws CommandFailure {
+        return Objects.requireNonNull(GroupView.of(replicas(group)).get(group));
+    }
+
+    /** Every group that has a replica on a running host. */
+    public SortedMap<Integer, GroupView> groups() {
+        return GroupView.of(clients.values().stream()
+                .flatMap(host -> list(host, HostClient.Filter.ALL, 0, Long.MAX_VALUE).stream())
+                .toList());
     }
 
     /** Up to {@code limit} replicas of a host, from this group id on. */

@@ -42,7 +42,8 @@ final class ReplaceHostCommand extends BulkCommand {
     @Override
     public Integer call() throws CommandFailure, InterruptedException {
         if (NodeId.of(oldId).equals(NodeId.of(newId))) {
-            throw new CommandFailure(ExitCode.USAGE, "the new host needs a new id");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "the new host needs a new id; for a host that lost its disk, use 'host rejoin'");
         }
         Set<Integer> affected = new HashSet<>();
         int fewest = Integer.MAX_VALUE;
@@ -56,7 +57,7 @@ final class ReplaceHostCommand extends BulkCommand {
             Collection<Replica> groups = Hosts.freshest(replicas).values();
             List<Replica> remaining = groups.stream().filter(this::isUnfinished).toList();
             if (affected.isEmpty()) {
-                check(groups);
+                check(groups, hosts.running().keySet());
             }
             remaining.forEach(group -> affected.add(group.group()));
             if (!remaining.isEmpty() && remaining.size() < fewest) {
@@ -89,8 +90,8 @@ final class ReplaceHostCommand extends BulkCommand {
         return group.member(oldId).isPresent() || (group.member(newId).isPresent() && group.isChanging());
     }
 
-    /** Refuses what cannot succeed, before anything has changed. */
-    private void check(Collection<Replica> groups) throws CommandFailure {
+    /** Refuses what cannot succeed, before anything has changed. The new host may have the address of a dead old one. */
+    private void check(Collection<Replica> groups, Set<Long> running) throws CommandFailure {
         if (groups.stream()
                 .noneMatch(group ->
                         group.member(oldId).or(() -> group.member(newId)).isPresent())) {
@@ -113,7 +114,8 @@ final class ReplaceHostCommand extends BulkCommand {
         for (Replica group : groups) {
             for (Member member : group.members()) {
                 boolean same = member.address().equals(address);
-                if (member.id().value() == newId ? !same && group.hasVoter(newId) : same) {
+                boolean vacated = member.id().value() == oldId && !running.contains(oldId);
+                if (member.id().value() == newId ? !same && group.hasVoter(newId) : same && !vacated) {
                     throw new CommandFailure(
                             ExitCode.FAILED,
                             "host " + member.id().value() + " has the address " + member.address() + " in group "

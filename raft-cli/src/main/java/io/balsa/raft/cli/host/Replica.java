@@ -4,16 +4,61 @@ import io.balsa.raft.cluster.Member;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What one host reports about one group. */
 public record Replica(JsonNode json) {
 
-    /** The greatest replica has the most recent membership. An empty one that joins knows only its seeds. */
+    /**
+     * The greatest replica has the most recent membership. One that missed its removal may have the highest commit index after the
+     * others restarted, but it follows no leader and has an older membership. An empty one that joins knows only its seeds.
+     */
     public static final Comparator<Replica> FRESHNESS = Comparator.<Replica>comparingLong(
-                    replica -> replica.json.path("commitIndex").asLong(-1))
-            .thenComparingLong(replica -> replica.json.path("lastIndex").asLong(-1))
+                    replica -> replica.leaderId().isPresent() ? replica.term() : -1)
+            .thenComparing(Replica::leads)
+            .thenComparingLong(Replica::membershipIndex)
+            .thenComparingLong(Replica::commitIndex)
+            .thenComparingLong(Replica::lastIndex)
             .thenComparing(replica -> replica.member(replica.host()).isPresent());
+
+    /** Problems with which a replica may be ready, but cannot be counted on for a quorum. */
+    private static final Set<String> DISABLING = Set.of("DISK_FULL", "DISK_STALLED", "STORE_CORRUPT", "BEHIND");
+
+    /** Reads the health or status report of a single node. */
+    public static Replica ofNode(int group, JsonNode report) {
+        ObjectNode row = report.deepCopy().asObject();
+        row.put("group", group).put("host", report.path("id").asLong(0));
+        row.put(
+                "state",
+                report.path("live").asBoolean(true) ? report.path("role").asString("") : "stopped");
+        List<JsonNode> members = report.path("members")
+                .valueStream()
+                .filter(member -> isVoter(member) || !Set.of("leaving", "left").contains(standing(member)))
+                .toList();
+        row.putArray("members").addAll(members);
+        row.put(
+                "changing",
+                members.stream()
+                        .anyMatch(member -> isVoter(member) && !standing(member).equals("active")));
+        row.putArray("problemKinds")
+                .addAll(report.path("problems")
+                        .valueStream()
+                        .map(problem -> problem.path("kind"))
+                        .toList());
+        row.put("problem", report.path("problems").path(0).path("sentence").asString(""));
+        return new Replica(row);
+    }
+
+    private static String standing(JsonNode member) {
+        return member.path("standing").asString("active");
+    }
+
+    private static boolean isVoter(JsonNode member) {
+        return member.path("voter").asBoolean(false);
+    }
 
     public int group() {
         return json.path("group").asInt();
@@ -31,6 +76,41 @@ public record Replica(JsonNode json) {
         return json.path("state").asString().equals("deleted");
     }
 
+    public boolean leads() {
+        return json.path("state").asString().equals("leader");
+    }
+
+    public Optional<Long> leaderId() {
+        return Optional.of(json.path("leaderId")).filter(JsonNode::isNumber).map(JsonNode::asLong);
+    }
+
+    public long term() {
+        return json.path("term").asLong(-1);
+    }
+
+    /** -1 if the replica could not be opened, like the other indexes. */
+    public long commitIndex() {
+        return json.path("commitIndex").asLong(-1);
+    }
+
+    public long appliedIndex() {
+        return json.path("appliedIndex").asLong(-1);
+    }
+
+    public long lastIndex() {
+        return json.path("lastIndex").asLong(-1);
+    }
+
+    /** Older releases do not report it. */
+    public long membershipIndex() {
+        return json.path("membershipIndex").asLong(-1);
+    }
+
+    /** Whether the group has committed anything. A first leader appends a second entry only after its first is committed. */
+    public boolean hasLived() {
+        return commitIndex() > 0 || lastIndex() > 1;
+    }
+
     /** Whether the membership is joint, or not known to be committed. */
     public boolean isChanging() {
         return json.path("changing").asBoolean(false);
@@ -38,6 +118,24 @@ public record Replica(JsonNode json) {
 
     public String problem() {
         return json.path("problem").asString("");
+    }
+
+    public boolean hasProblem(String kind) {
+        return json.path("problemKinds")
+                .valueStream()
+                .anyMatch(each -> each.asString("").equals(kind));
+    }
+
+    /** Whether it lost entries or its disk. A leader reports this about its followers. */
+    public boolean cannotVote() {
+        return !leads() && hasProblem("CANNOT_VOTE");
+    }
+
+    /** Whether it serves, votes and stores entries. Older releases report only the first problem, which on a leader may be a peer's. */
+    public boolean isWorking() {
+        return json.path("ready").asBoolean(leads() || problem().isEmpty())
+                && !cannotVote()
+                && DISABLING.stream().noneMatch(this::hasProblem);
     }
 
     /** In the order of their ids; empty if the replica could not be opened. */
@@ -58,13 +156,37 @@ public record Replica(JsonNode json) {
     }
 
     public boolean hasVoter(long id) {
-        return json.path("members")
-                .valueStream()
-                .anyMatch(member ->
-                        member.path("id").asLong() == id && member.path("voter").asBoolean());
+        return voters().contains(id);
+    }
+
+    /** In a joint membership, those of both sides. */
+    public List<Long> voters() {
+        return ids(Replica::isVoter);
+    }
+
+    /** Members that lost their disks, and get their votes back when they have caught up. */
+    public List<Long> recovering() {
+        return ids(member -> member.path("recovering").asBoolean(false));
     }
 
     public List<Long> memberIds() {
-        return members().stream().map(member -> member.id().value()).toList();
+        return ids(member -> true);
+    }
+
+    int priorityOf(long id) {
+        return json.path("members")
+                .valueStream()
+                .filter(member -> member.path("id").asLong() == id)
+                .mapToInt(member -> member.path("priority").asInt(0))
+                .findAny()
+                .orElse(0);
+    }
+
+    private List<Long> ids(Predicate<JsonNode> wanted) {
+        return json.path("members")
+                .valueStream()
+                .filter(wanted)
+                .map(member -> member.path("id").asLong())
+                .toList();
     }
 }

@@ -4,16 +4,15 @@ import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -74,30 +73,19 @@ final class Discovery {
     }
 
     private static Group group(int id, Map<URI, JsonNode> reports) {
-        JsonNode freshest = reports.values().stream()
-                .max(Comparator.comparingLong(Discovery::commitIndex))
+        Replica freshest = reports.values().stream()
+                .map(report -> report.has("host") ? new Replica(report) : Replica.ofNode(id, report))
+                .max(Replica.FRESHNESS)
                 .orElseThrow();
         SortedMap<Long, URI> servers = new TreeMap<>();
         reports.forEach((server, report) -> servers.putIfAbsent(
                 report.path(report.has("host") ? "host" : "id").asLong(0), server));
-        SortedSet<Long> members = new TreeSet<>();
-        for (JsonNode member : freshest.path("members")) {
-            boolean departed =
-                    Set.of("leaving", "left").contains(member.path("standing").asString(""))
-                            && !member.path("voter").asBoolean(false);
-            if (!departed) {
-                members.add(member.path("id").asLong(0));
-            }
-        }
+        SortedSet<Long> members = new TreeSet<>(freshest.memberIds());
         if (members.isEmpty()) { // no replica could be opened
             members.addAll(servers.keySet());
         }
         servers.keySet().retainAll(members);
-        return new Group(id, commitIndex(freshest), members, servers);
-    }
-
-    private static long commitIndex(JsonNode report) {
-        return Math.max(report.path("commitIndex").asLong(0), 0);
+        return new Group(id, Math.max(freshest.commitIndex(), 0), members, servers);
     }
 
     /** Why some servers gave no report. */

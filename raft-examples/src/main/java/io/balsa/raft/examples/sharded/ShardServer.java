@@ -13,7 +13,11 @@ record ShardServer(RaftHost host, Member member, RaftEndpoint endpoint) implemen
     static final String CLUSTER = "sharded";
 
     static ShardServer start(long id, HostStorage storage, RaftConfig config) {
-        HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
+        return start(id, "127.0.0.1:0", storage, config);
+    }
+
+    static ShardServer start(long id, String peerAddress, HostStorage storage, RaftConfig config) {
+        HttpTransport transport = HttpTransport.builder().listen(peerAddress).build();
         RaftHost host = RaftHost.builder()
                 .cluster(CLUSTER)
                 .id(id)

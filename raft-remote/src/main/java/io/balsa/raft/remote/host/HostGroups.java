@@ -50,6 +50,20 @@ public final class HostGroups implements Groups {
         }
     }
 
+    /** A host that is still opening its groups would list only some of them. No group has the id -1. */
+    void requireStarted() {
+        try {
+            var unused = host.group(-1);
+        } catch (GroupException running) {
+            return;
+        } catch (NodeStoppedException e) {
+            boolean hasNotEnded = host.terminated().cancel(false); // cancels only this caller's future
+            if (hasNotEnded) {
+                throw new HttpProblem(503, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
     static int statusOf(GroupException refusal) {
         return switch (refusal.reason()) {
             case UNKNOWN -> 404;
@@ -61,6 +75,7 @@ public final class HostGroups implements Groups {
 
     @Override
     public List<Integer> ids() {
+        requireStarted();
         return List.copyOf(host.groups());
     }
 

@@ -106,7 +106,15 @@ public final class HostReports {
         return json;
     }
 
-    /** One example for each set of voters, from which the doctor tells a lost quorum from an election. */
+    /** A learner has a store id only while it recovers from a lost disk (ADR 25). */
+    private static Map<String, Object> memberOfGroup(Member member, Membership membership) {
+        Map<String, Object> json = member(member, membership::isVoter);
+        json.put("priority", member.priority());
+        json.put("recovering", !membership.isVoter(member.id()) && member.storeId() != 0);
+        return json;
+    }
+
+    /** One example for each set of voters, from which a tool tells a lost quorum from an election. */
     private List<Map<String, Object>> leaderless(SortedMap<Integer, RaftStatus> statuses) {
         Map<Set<NodeId>, Integer> examples = new LinkedHashMap<>();
         statuses.forEach((id, status) -> {
@@ -128,6 +136,7 @@ public final class HostReports {
 
     private Response list(Request request) {
         HostAdmin.allowOnly(request, Set.of("from", "limit", "only"));
+        groups.requireStarted();
         int from = number(request, "from", 0, Integer.MAX_VALUE).orElse(0);
         int limit = number(request, "limit", 1, MAX_ROWS).orElse(DEFAULT_ROWS);
         Predicate<Integer> wanted = switch (request.parameter("only").orElse("all")) {
@@ -200,11 +209,19 @@ public final class HostReports {
         json.put("commitIndex", status.commitIndex());
         json.put("appliedIndex", status.appliedIndex());
         json.put("lastIndex", status.lastIndex());
+        json.put("membershipIndex", status.membershipIndex());
         json.put("changing", membership.isJoint() || status.membershipIndex() > status.commitIndex());
         json.put(
                 "members",
                 membership.members().values().stream()
-                        .map(member -> member(member, membership::isVoter))
+                        .map(member -> memberOfGroup(member, membership))
+                        .toList());
+        json.put("ready", health.ready());
+        json.put(
+                "problemKinds",
+                health.problems().stream()
+                        .map(problem -> problem.kind().name())
+                        .distinct()
                         .toList());
         health.problems().stream().findFirst().ifPresent(problem -> json.put("problem", problem.sentence()));
     }

@@ -62,6 +62,8 @@ public final class StatusJson {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("peer", link.peer().value());
         json.put("state", link.state().name().toLowerCase(Locale.ROOT));
+        json.put("address", link.address());
+        json.put("connections", link.connections());
         json.put("problem", link.problem().orElse(null));
         json.put(
                 "roundTripMillis",

@@ -1,0 +1,100 @@
+package io.balsa.raft.cli.doctor;
+
+import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
+import io.balsa.raft.cli.doctor.Doctor.Finding;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** The findings that need a comparison of a group's replicas. Each names the first group that it applies to. */
+final class GroupFindings {
+
+    private final Census census;
+    private final Set<Long> answering;
+    private final boolean hosted;
+
+    GroupFindings(Census census, Set<Long> answering, boolean hosted) {
+        this.census = census;
+        this.answering = answering;
+        this.hosted = hosted;
+    }
+
+    private Optional<Diagnosis> first(Finding finding, Function<GroupView, Optional<String>> check) {
+        List<String> found = census.groups().stream()
+                .flatMap(group -> check.apply(group).stream())
+                .toList();
+        String more = found.size() > 1 ? " (" + found.size() + " groups are affected)" : "";
+        return found.stream().findFirst().map(sentence -> new Diagnosis(finding, sentence + more));
+    }
+
+    Optional<Diagnosis> lostQuorum() {
+        return first(Finding.NO_QUORUM, group -> group.lostQuorum(answering));
+    }
+
+    /** A majority of all hosts means nothing: each group needs a majority of its own voters. */
+    Optional<Diagnosis> withoutQuorum(String unasked) {
+        return first(Finding.NO_QUORUM, group -> {
+            List<Long> voters = group.current().voters();
+            List<Long> absent =
+                    voters.stream().filter(id -> !answering.contains(id)).toList();
+            int unusable = absent.size() + group.wiped(answering).size();
+            return group.current().leaderId().isEmpty() && !absent.isEmpty() && 2 * unusable >= voters.size()
+                    ? Optional.of("no quorum for the groups with the voters " + voters + ", such as group "
+                            + group.group() + "; start " + absent + unasked)
+                    : Optional.empty();
+        });
+    }
+
+    Optional<Diagnosis> missingReplica() {
+        return first(
+                Finding.UNHEALTHY,
+                group -> group.current().memberIds().stream()
+                        .filter(id ->
+                                hosted && answering.contains(id) && group.on(id).isEmpty())
+                        .findFirst()
+                        .map(id -> "host " + id + " is a member of group " + group.group() + " but has no replica: "
+                                + (group.current().hasLived()
+                                        ? "run 'host rejoin " + id + "'"
+                                        : "repeat 'group create'")));
+    }
+
+    Optional<Diagnosis> lag() {
+        return first(
+                Finding.LAGGING,
+                group -> census.lagging(group)
+                        .map(replica -> "server " + replica.host() + " has applied " + replica.appliedIndex() + " of "
+                                + census.goal(group) + " entries" + (hosted ? " of group " + group.group() : "")
+                                + ": it is catching up, or its disk, network or state machine is too slow"));
+    }
+
+    Optional<Diagnosis> withoutLeader() {
+        return first(
+                Finding.ELECTION,
+                group -> group.replicas().values().stream()
+                        .filter(replica ->
+                                !group.isOutsider(replica) && replica.leaderId().isEmpty())
+                        .findFirst()
+                        .map(replica -> "a replica of group " + group.group()
+                                + " knows no leader: retry in a few seconds, then see 'group list --problems'"));
+    }
+
+    Optional<Diagnosis> outsider() {
+        return first(
+                Finding.UNHEALTHY,
+                group -> group.outsiders().stream().findFirst().map(this::describeOutsider));
+    }
+
+    private String describeOutsider(Replica replica) {
+        if (!hosted) {
+            return "server " + replica.host() + " is not a member: "
+                    + (replica.hasLived() ? "it was removed, so stop it" : "'add' it, or stop it");
+        }
+        return "host " + replica.host() + (replica.hasLived() ? " has an obsolete" : " has an empty")
+                + " replica of group "
+                + replica.group() + ", of which it is not a member: "
+                + (replica.hasLived() ? "" : "'add' it, or ") + "remove it with 'group delete'";
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.raft.examples.sharded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.cluster.Member;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+@DisplayName("When hosts lose their disks")
+class LostDisksTest {
+
+    private static final int GROUPS = 3;
+
+    private final ShardCluster cluster = new ShardCluster();
+
+    @BeforeEach
+    void start() {
+        cluster.start(1, 2, 3);
+        cluster.create(GROUPS, 1, 2, 3);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void neitherTheToolsNorStartUpCodeBootstrapOverTheSurvivor() {
+        cluster.wipe(2, 3);
+        await().atMost(cluster.patience).until(() -> cluster.host(1).status().leaderless() == GROUPS);
+
+        for (String command : List.of(
+                "group create 0-2 --hosts 1,2,3",
+                "group create 0-2 --hosts 1,2,3 --if-not-exists",
+                "group join 0-2 --host 2",
+                "host rejoin 2")) {
+            assertThat(cluster.balsa(1, command)).contains("3 failed", "[2, 3] of its voters", "Quorum loss");
+        }
+        assertThat(cluster.host(2).groups()).isEmpty();
+
+        List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
+        cluster.host(2).create(0, members).join();
+        cluster.host(3).create(0, members).join();
+        await().atMost(cluster.patience)
+                .until(() -> cluster.host(2).health().has(RaftHealth.Kind.CANNOT_VOTE)
+                        || cluster.host(3).health().has(RaftHealth.Kind.CANNOT_VOTE));
+
+        cluster.eventually(12, "doctor", "Quorum loss");
+        assertThat(List.of(2, 3))
+                .allMatch(id -> cluster.host(id).group(0).status().lastIndex() == 0);
+    }
+
+    @Test
+    void oneHostReturnsByOneCommandAndHoldsTheNextStopBackUntilThen() {
+        cluster.wipe(3);
+
+        cluster.eventually(22, "doctor", "run 'host rejoin 3'");
+        cluster.eventually(25, "doctor --may-stop 2", "server 3 reports no replica");
+        assertThat(cluster.balsa(0, "host rejoin 3")).contains("has caught up in 3 groups");
+        cluster.balsa(0, "host rejoin 3");
+        cluster.balsa(0, "group create 0-2 --hosts 1,2,3 --if-not-exists");
+        cluster.balsa(0, "doctor --may-stop 1 --wait 20s");
+        cluster.stop(1);
+
+        cluster.assertDataOf(GROUPS);
+    }
+
+    @Test
+    void aNewHostTakesOverTheOldAddress() {
+        cluster.stop(3);
+        cluster.startInPlaceOf(4, 3);
+
+        cluster.balsa(0, "host replace 3 4 " + cluster.peer(4));
+
+        cluster.eventually(0, "doctor", "HEALTHY: all 3");
+    }
+}
