@@ -6,7 +6,7 @@ package io.balsa.raft;
  * @param groups the stored replicas
  * @param leaders the replicas that lead
  * @param quiescent the replicas that are idle and exchange no heartbeats
- * @param leaderless the running replicas that know no leader
+ * @param leaderless the running replicas that know no leader, except those that a peer has told of their removal
  * @param stopped the replicas that failed or were closed
  * @param waitingElections the replicas that wait for their turn to start an election
  * @param appliedEntries the entries applied since the host started

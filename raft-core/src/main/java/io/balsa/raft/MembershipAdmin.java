@@ -7,13 +7,17 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Changes the membership (dissertation chapter 4). Call it on the leader.
  *
- * <p>One change runs at a time and takes effect when the leader appends it. The future completes once it is committed
- * and, if several voters changed, joint consensus has ended. A refused change has no effect, except that a new voter
- * that fails to catch up in time remains a learner.
+ * <p>A change takes effect when the leader appends it, one at a time. The future completes once it is committed and, if
+ * several voters changed, joint consensus has ended. A refused change has no effect, except that a new voter that was
+ * still catching up remains a learner.
+ *
+ * <p>While a change waits for a new voter to catch up, other changes and leadership transfers proceed. A later change
+ * that has other plans for one of its servers, such as removing or readdressing the new one, ends it with
+ * {@link io.balsa.raft.cluster.ChangeRefusal#SUPERSEDED}. So does any other change, if the waiting one is conditional.
  *
  * <p>Each future yields the new membership, or fails with {@link ChangeRefusedException}, {@link NotLeaderException} or
  * {@link NodeStoppedException}. It fails with {@link OutcomeUnknownException} if this node loses leadership; the next
- * leader may or may not finish the change.
+ * leader may or may not finish the change. {@link #ensure} finishes it in either case.
  *
  * <p><b>Threads.</b> Any thread may call these methods, and none blocks. Invalid arguments throw at once; an address
  * that the transport cannot use throws {@link IllegalArgumentException}.
@@ -49,4 +53,22 @@ public interface MembershipAdmin {
 
     /** Makes several changes atomically. */
     CompletableFuture<Membership> change(MembershipChange change);
+
+    /**
+     * Like {@link #change}, but safe to repeat: it makes the steps that remain, and succeeds if a quorum confirms that none does.
+     *
+     * <ul>
+     *   <li>Adding a voter waits for a learner with that id and address, and promotes it. If it is a voter already, it must
+     *       reply and be able to vote. Priority 0 keeps an existing member's priority.
+     *   <li>Removing a non-member succeeds only if the leader remembers it as a member, or if its replacement votes.
+     *   <li>A new leader, an uncommitted change, a transfer or a lagging learner to promote delays the request for up to two
+     *       election timeouts before it is refused.
+     *   <li>A condition on the membership index still applies, and an earlier attempt changes that index.
+     * </ul>
+     *
+     * <p>The default implementation, which a node does not use, calls {@link #change}.
+     */
+    default CompletableFuture<Membership> ensure(MembershipChange change) {
+        return change(change);
+    }
 }

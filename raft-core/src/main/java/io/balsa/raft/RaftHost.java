@@ -68,12 +68,16 @@ public interface RaftHost extends AutoCloseable {
      */
     CompletableFuture<RaftNode> restart(int group);
 
-    /** Deletes this host's replica and its data, provided that it knows that its removal from the group is committed. */
+    /**
+     * Deletes this host's replica and its data, provided that the group does not count on it. The replica asks its peers, so it may
+     * have missed its removal, or never have been added. It waits up to three election timeouts for a removal to be committed. If it
+     * is stopped or no peer replies, what it knows itself decides.
+     */
     CompletableFuture<Void> delete(int group);
 
     /**
-     * Deletes this host's replica whatever its state. Use it on every member to end a group, or on a replica that missed its
-     * removal. For a group that still counts on the replica, this is the loss of a disk.
+     * Deletes this host's replica whatever its state. Use it on every member to end a group, or on an obsolete replica whose
+     * peers are all gone. For a group that still counts on the replica, this is the loss of a disk.
      */
     CompletableFuture<Void> destroy(int group);
 
@@ -94,7 +98,8 @@ public interface RaftHost extends AutoCloseable {
 
     /**
      * Replaces a host with another in every group that this host leads, keeping its role and priority. The new host must first
-     * {@link #join} those groups. Call it on every host, and repeat it for groups that failed or changed their leader.
+     * {@link #join} those groups. Call it on every host, and repeat it for groups that failed or changed their leader. A
+     * repetition resumes with the learners of an earlier attempt, and corrects their address.
      */
     CompletableFuture<GroupResults> replaceHost(long oldId, long newId, String address);
 

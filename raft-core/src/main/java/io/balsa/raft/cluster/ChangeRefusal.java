@@ -54,5 +54,7 @@ public enum ChangeRefusal {
     /** A member does not support the requested feature levels, or did not report what it supports. */
     LEVEL_NOT_SUPPORTED,
     /** A requested feature level is lower than the active one. */
-    LEVEL_BELOW_ACTIVE
+    LEVEL_BELOW_ACTIVE,
+    /** A later change withdrew or ruled out this one while it waited. Unless that removed it, a new server stays a learner. */
+    SUPERSEDED
 }

@@ -74,7 +74,18 @@ final class Candidacy {
         return membershipIndex > 0 && membershipIndex >= votesSince;
     }
 
-    /** Another server knows such a membership, without this server: it asks no more until a leader speaks to it. */
+    /**
+     * Whether a peer's committed membership at this index, which lacks this server, supersedes all that this server knows, in any
+     * role. Only the latest membership in a log can be uncommitted. If it follows the peer's, it may add this server again; if
+     * the peer's lies between it and the one before, it belongs to a log that was overwritten.
+     */
+    boolean isObsoleteBy(long membershipIndex) {
+        long known = committedMembership().index();
+        return membershipIndex > known
+                || (membershipIndex == known && known > 0 && !log.membership().contains(core.self()));
+    }
+
+    /** Another server knows a membership that has removed this server: it asks no more until a leader speaks to it. */
     void removed() {
         removed = true;
         core.becomeFollower(null);

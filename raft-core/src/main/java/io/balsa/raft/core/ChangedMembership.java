@@ -5,10 +5,13 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** A membership while the steps of a change are done to it, and what it is taken through on the way to the result. */
 final class ChangedMembership {
@@ -49,7 +52,117 @@ final class ChangedMembership {
         for (MembershipChange.Step step : change.steps()) {
             changed.make(step);
         }
+        Membership after = changed.result();
+        require(!after.equals(before), ChangeRefusal.NOTHING_TO_CHANGE);
+        return after;
+    }
+
+    /**
+     * The same for a change that an earlier attempt may have made, in part or in full. Steps that it has made are skipped, but
+     * only in states that it can have left: a mistyped id must not turn a replacement into a removal or an addition.
+     *
+     * @param wasMember whether a server is known to have been a member
+     */
+    static Membership finishing(Membership before, MembershipChange change, Predicate<NodeId> wasMember)
+            throws Impossible {
+        List<NodeId> added = change.steps().stream()
+                .filter(MembershipChange.Add.class::isInstance)
+                .map(PendingChange::subject)
+                .toList();
+        boolean wasMade = added.stream().anyMatch(id -> hasVote(before, id));
+        boolean wasBegun = added.stream().allMatch(before::contains);
+        ChangedMembership changed = new ChangedMembership(before);
+        for (MembershipChange.Step step : change.steps()) {
+            NodeId id = PendingChange.subject(step);
+            if (!(step instanceof MembershipChange.Remove)) {
+                changed.finish(step, id);
+            } else if (changed.members.containsKey(id)) {
+                require(!wasMade, ChangeRefusal.ALREADY_A_MEMBER);
+                changed.make(step);
+            } else {
+                require(wasMade || (wasBegun && wasMember.test(id)), ChangeRefusal.NOT_A_MEMBER);
+            }
+        }
         return changed.result();
+    }
+
+    /** A learner with a store is a voter that lost its disk, and gets its vote back by itself. */
+    private static boolean hasVote(Membership membership, NodeId id) {
+        return membership.isVoter(id) || membership.storeOf(id) != 0;
+    }
+
+    private void finish(MembershipChange.Step step, NodeId id) throws Impossible {
+        Member known = members.get(id);
+        if (known != null && step instanceof MembershipChange.Add add) {
+            boolean fits = known.address().equals(add.member().address()) && (add.asVoter() || !hasVote(before, id));
+            require(fits, ChangeRefusal.ALREADY_A_MEMBER);
+            int priority = add.member().priority();
+            members.put(id, priority == 0 ? known : known.withPriority(priority));
+            if (add.asVoter() && learners.remove(id)) {
+                voters.add(id);
+            }
+        } else if (known != null && step instanceof MembershipChange.Demote && learners.contains(id)) {
+            members.put(id, known.withStore(0));
+        } else if (!(step instanceof MembershipChange.Promote && voters.contains(id))) {
+            make(step);
+        }
+    }
+
+    /**
+     * Applies the differences between {@code base} and {@code requested} to a membership that other changes have made of
+     * {@code base}.
+     *
+     * @param voting the members that must vote in the result
+     */
+    static Membership rebased(Membership base, Membership requested, Set<NodeId> voting, Membership inEffect)
+            throws Impossible {
+        ChangedMembership changed = new ChangedMembership(inEffect);
+        for (NodeId id : base.members().keySet()) {
+            if (!requested.contains(id) && inEffect.contains(id)) {
+                changed.make(new MembershipChange.Remove(id));
+            }
+        }
+        for (Member member : requested.members().values()) {
+            NodeId id = member.id();
+            Member old = base.members().get(id);
+            if (old == null) {
+                changed.make(new MembershipChange.Add(member, false));
+            } else if (!old.equals(member) || base.isVoter(id) != requested.isVoter(id) || voting.contains(id)) {
+                changed.redo(old, member);
+                if (voting.contains(id) || base.isVoter(id) != requested.isVoter(id)) {
+                    changed.setRole(id, requested);
+                }
+            }
+        }
+        for (Member member : changed.members.values()) {
+            if (!member.address()
+                    .equals(inEffect.member(member.id()).orElse(member).address())) {
+                changed.requireOwnAddress(member);
+            }
+        }
+        return changed.result();
+    }
+
+    private void redo(Member old, Member altered) throws Impossible {
+        Member member = requireMember(old.id());
+        member = old.address().equals(altered.address()) ? member : member.withAddress(altered.address());
+        member = old.priority() == altered.priority() ? member : member.withPriority(altered.priority());
+        members.put(old.id(), old.storeId() == altered.storeId() ? member : member.withStore(0));
+    }
+
+    private void setRole(NodeId id, Membership as) {
+        (as.isVoter(id) ? learners : voters).remove(id);
+        (as.isVoter(id) ? voters : learners).add(id);
+    }
+
+    /** Recording the voters' stores is no change that the condition of a change is about. */
+    static void requireSameButForStores(Membership one, Membership other) throws Impossible {
+        boolean same = one.voters().equals(other.voters()) && one.learners().equals(other.learners());
+        for (Member member : one.members().values()) {
+            same &= member.withStore(other.storeOf(member.id()))
+                    .equals(other.members().get(member.id()));
+        }
+        require(same, ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
     }
 
     private void make(MembershipChange.Step step) throws Impossible {
@@ -85,11 +198,15 @@ final class ChangedMembership {
     }
 
     private void put(Member member) throws Impossible {
+        requireOwnAddress(member);
+        members.put(member.id(), member);
+    }
+
+    private void requireOwnAddress(Member member) throws Impossible {
         for (Member other : members.values()) {
             boolean same = other.id().equals(member.id());
             require(same || !other.address().equals(member.address()), ChangeRefusal.ADDRESS_IN_USE);
         }
-        members.put(member.id(), member);
     }
 
     private Member requireMember(NodeId id) throws Impossible {
@@ -114,9 +231,7 @@ final class ChangedMembership {
         SortedSet<NodeId> onTheWay = new TreeSet<>(before.members().keySet());
         onTheWay.addAll(members.keySet());
         require(onTheWay.size() <= Membership.MAX_MEMBERS, ChangeRefusal.TOO_MANY_MEMBERS);
-        Membership after = new Membership(members, voters, new TreeSet<>(), learners);
-        require(!after.equals(before), ChangeRefusal.NOTHING_TO_CHANGE);
-        return after;
+        return new Membership(members, voters, new TreeSet<>(), learners);
     }
 
     /** The one before, in which those who shall vote and are not yet members learn first. */

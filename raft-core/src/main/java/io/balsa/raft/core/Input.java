@@ -192,8 +192,15 @@ public sealed interface Input {
      * {@link Notice.ChangeUnknown}.
      *
      * @param request names it in the answer; never used before
+     * @param repeatable whether the change counts as made, or begun, if an earlier attempt has made or begun it
      */
-    record ChangeRequested(long request, MembershipChange change) implements Input {
+    record ChangeRequested(long request, MembershipChange change, boolean repeatable) implements Input {
+
+        /** A change that is refused unless each of its steps is still to be made. */
+        public ChangeRequested(long request, MembershipChange change) {
+            this(request, change, false);
+        }
+
         @Override
         public void dispatch(Handler handler) {
             handler.onChangeRequested(this);

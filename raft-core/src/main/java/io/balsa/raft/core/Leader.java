@@ -369,7 +369,7 @@ final class Leader extends Role {
     boolean canQuiesce(Set<NodeId> followers) {
         return !reads.isInRound()
                 && !transfer.isUnderWay()
-                && changer.isFree()
+                && changer.isIdle()
                 && stores.isSettled()
                 && replicator.followers().stream().noneMatch(Progress::isLeaving)
                 && followers.stream().allMatch(id -> replicator.matchIndex(id) == log.lastIndex())
@@ -440,6 +440,18 @@ final class Leader extends Role {
                 && !follower.isForgetful()
                 && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos()
                 && follower.hasCaughtUp(log.lastIndex(), core.nowNanos());
+    }
+
+    /** Sends heartbeats now, and returns their round. */
+    long startRound() {
+        sendHeartbeats();
+        return round;
+    }
+
+    /** Whether a quorum and each of these followers have replied to this round of heartbeats, or to a later one. */
+    boolean isConfirmed(long startedRound, Set<NodeId> followers) {
+        return confirmedRound() >= startedRound
+                && followers.stream().allMatch(id -> replicator.confirmedRound(id) >= startedRound);
     }
 
     Membership withKnownStores(Membership membership) {

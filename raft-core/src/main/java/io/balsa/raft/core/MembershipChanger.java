@@ -4,34 +4,32 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the cluster from one membership to another (chapter 4), one change at a time: newcomers that shall vote learn until
- * they have caught up; then the target is appended, or, if more than one vote comes or goes, a joint membership, which is
- * left as soon as it is committed. Of a leader.
+ * Runs a leader's membership changes (chapter 4). New voters are learners until they have caught up. Then the target is
+ * appended or, if several votes change, a joint membership, which ends as soon as it is committed.
+ *
+ * <p>One membership entry is uncommitted at a time. A change that only waits for its learners holds up nothing else (ADR 101).
  */
 final class MembershipChanger {
 
-    /** What an operator has asked for, and how far it is. */
-    private static final class Wanted {
-        private final long request;
-        private final Membership target;
-        private final long deadlineNanos; // for newcomers to catch up
-        private boolean learning; // newcomers do not vote yet
+    /** The limit on waiting changes, and on deferred ones. */
+    static final int MAX_WAITING = 8;
 
-        Wanted(long request, Membership target, long deadlineNanos, boolean learning) {
-            this.request = request;
-            this.target = target;
-            this.deadlineNanos = deadlineNanos;
-            this.learning = learning;
-        }
-    }
+    private static final int DEFERRAL_TIMEOUTS = 2;
+
+    /** A repeatable request that met a passing obstacle, and is tried again until its deadline. */
+    private record Deferred(Input.ChangeRequested input, long deadlineNanos) {}
 
     private final RaftCore core;
     private final RaftLog log;
     private final Leader leader;
-    private @Nullable Wanted wanted;
+    private final List<Deferred> deferred = new ArrayList<>();
+    private final List<PendingChange> waiting = new ArrayList<>(); // oldest first
+    private @Nullable PendingChange wanted; // its target or joint membership is appended
 
     MembershipChanger(RaftCore core, Leader leader) {
         this.core = core;
@@ -39,9 +37,14 @@ final class MembershipChanger {
         this.leader = leader;
     }
 
-    /** Whether somebody waits for a change. */
+    /** Whether a caller waits for a commit. */
     boolean isBusy() {
-        return wanted != null;
+        return wanted != null || (!waiting.isEmpty() && !isSettled());
+    }
+
+    /** Whether no request is unanswered, and no change unfinished. */
+    boolean isIdle() {
+        return waiting.isEmpty() && deferred.isEmpty() && isFree();
     }
 
     /** Whether the membership may be changed now: the one in effect is committed, and so is an entry of the own term. */
@@ -54,35 +57,64 @@ final class MembershipChanger {
     }
 
     void onRequested(Input.ChangeRequested input) {
+        attempt(new Deferred(
+                input, core.nowNanos() + DEFERRAL_TIMEOUTS * core.settings().electionTimeoutNanos()));
+    }
+
+    private void attempt(Deferred request) {
         try {
-            begin(input.request(), input.change());
+            begin(request.input);
         } catch (ChangedMembership.Impossible e) {
-            core.tell(new Notice.ChangeRefused(input.request(), e.reason()));
+            boolean mayWait = request.input.repeatable()
+                    && deferred.size() < MAX_WAITING
+                    && core.nowNanos() - request.deadlineNanos < 0;
+            if (mayWait && isPassing(e.reason())) {
+                deferred.add(request);
+            } else {
+                core.tell(new Notice.ChangeRefused(request.input.request(), e.reason()));
+            }
         }
     }
 
-    private void begin(long request, MembershipChange change) throws ChangedMembership.Impossible {
+    /** What a request meets just after an election or an interrupted attempt. */
+    private static boolean isPassing(ChangeRefusal reason) {
+        return reason == ChangeRefusal.CHANGE_IN_PROGRESS
+                || reason == ChangeRefusal.NOT_READY
+                || reason == ChangeRefusal.TRANSFER_IN_PROGRESS
+                || reason == ChangeRefusal.LAGS;
+    }
+
+    private void begin(Input.ChangeRequested input) throws ChangedMembership.Impossible {
         requireFree();
+        MembershipChange change = input.change();
+        if (!input.repeatable() && waiting.stream().anyMatch(earlier -> earlier.isRepeatedBy(change))) {
+            throw new ChangedMembership.Impossible(ChangeRefusal.CHANGE_IN_PROGRESS);
+        }
         long index = log.membershipIndex();
         if (change.expectedIndex().orElse(index) != index) {
             throw new ChangedMembership.Impossible(ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
         }
         Membership before = log.membership();
-        Membership target = ChangedMembership.of(before, change);
-        requireQuorum(target);
-        boolean learning = false;
-        for (NodeId id : target.voters()) {
-            learning |= !before.contains(id);
-            if (before.isLearner(id) && !leader.hasCaughtUp(id)) {
-                throw new ChangedMembership.Impossible(ChangeRefusal.LAGS);
-            }
+        Membership target = input.repeatable()
+                ? ChangedMembership.finishing(before, change, log::wasMember)
+                : ChangedMembership.of(before, change);
+        if (!target.equals(before) && !hasQuorum(target)) {
+            throw new ChangedMembership.Impossible(ChangeRefusal.QUORUM_LOST);
         }
-        long deadline = core.nowNanos() + core.settings().options().catchUpNanos();
-        wanted = new Wanted(request, target, deadline, learning);
-        if (learning) {
-            leader.append(ChangedMembership.withNewcomersAsLearners(before, target));
-        } else {
-            moveTo(target);
+        List<NodeId> awaited = awaitedVoters(input, before, target);
+        requireCapacity(change, awaited);
+        supersede(change);
+
+        Membership staged = ChangedMembership.withNewcomersAsLearners(before, target);
+        if (!staged.equals(before)) {
+            leader.append(staged);
+        }
+        PendingChange accepted = new PendingChange(
+                input, log, target, core.nowNanos() + core.settings().options().catchUpNanos());
+        accepted.awaited.addAll(awaited);
+        accepted.appended = !staged.equals(before);
+        if (accepted.appended || !advance(accepted)) {
+            enqueue(accepted);
         }
     }
 
@@ -99,20 +131,105 @@ final class MembershipChanger {
         }
     }
 
-    /** Whoever has forgotten its promises counts among the voters, but its acknowledgements do not. */
-    private void requireQuorum(Membership target) throws ChangedMembership.Impossible {
-        int remembering = 0;
+    /** A voter that lost its disk counts among the voters, but its acknowledgements do not. */
+    private boolean hasQuorum(Membership target) {
+        int intact = 0;
         for (NodeId id : target.voters()) {
             Progress follower = leader.follower(id);
-            remembering += follower == null || !follower.isForgetful() ? 1 : 0;
+            intact += follower == null || !follower.isForgetful() ? 1 : 0;
         }
-        if (2 * remembering <= target.voters().size()) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.QUORUM_LOST);
+        return 2 * intact > target.voters().size();
+    }
+
+    /** The servers to which the change gives a vote. An addition waits for its server; a promotion is refused if that lags. */
+    private List<NodeId> awaitedVoters(Input.ChangeRequested input, Membership before, Membership target)
+            throws ChangedMembership.Impossible {
+        List<NodeId> awaited = new ArrayList<>();
+        for (MembershipChange.Step step : input.change().steps()) {
+            NodeId id = PendingChange.subject(step);
+            boolean promotes = step instanceof MembershipChange.Promote;
+            if ((promotes || step instanceof MembershipChange.Add)
+                    && target.isVoter(id)
+                    && !id.equals(core.self())
+                    && (input.repeatable() || !before.isVoter(id))) {
+                if (promotes && before.contains(id) && !leader.hasCaughtUp(id)) {
+                    throw new ChangedMembership.Impossible(ChangeRefusal.LAGS);
+                }
+                awaited.add(id);
+            }
+        }
+        return awaited;
+    }
+
+    /** A full list never stands in the way of a repetition, a correction or a change that waits for no learner. */
+    private void requireCapacity(MembershipChange change, List<NodeId> awaited) throws ChangedMembership.Impossible {
+        if (waiting.size() >= MAX_WAITING
+                && !awaited.isEmpty()
+                && waiting.stream()
+                        .noneMatch(earlier ->
+                                earlier.isRepeatedBy(change) || earlier.isContradictedBy(change, log.membership()))) {
+            throw new ChangedMembership.Impossible(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
     }
 
-    private void moveTo(Membership target) {
-        leader.append(leader.withKnownStores(ChangedMembership.stepTowards(target, log.membership())));
+    private void supersede(MembershipChange later) {
+        for (PendingChange earlier : List.copyOf(waiting)) {
+            if (earlier.isContradictedBy(later, log.membership())) {
+                waiting.remove(earlier);
+                refuse(earlier, ChangeRefusal.SUPERSEDED);
+            }
+        }
+    }
+
+    /** The callers of killed commands stay in the list, so a full one drops its oldest attempt at this change, or its oldest. */
+    private void enqueue(PendingChange accepted) {
+        if (waiting.size() >= MAX_WAITING) {
+            PendingChange oldest = waiting.stream()
+                    .filter(earlier -> earlier.isRepeatedBy(accepted.input.change()))
+                    .findFirst()
+                    .orElse(waiting.get(0));
+            waiting.remove(oldest);
+            core.tell(new Notice.ChangeUnknown(oldest.input.request()));
+        }
+        waiting.add(accepted);
+    }
+
+    /** Makes, confirms or gives up an accepted change if it can, and returns whether it has. The leader must be free. */
+    private boolean advance(PendingChange change) {
+        Membership target;
+        try {
+            target = change.target(log);
+        } catch (ChangedMembership.Impossible e) {
+            refuse(change, ChangeRefusal.SUPERSEDED);
+            return true;
+        }
+        boolean ready = !leader.isHandingOver() && change.awaited.stream().allMatch(leader::hasCaughtUp);
+        if (ready && target.equals(log.membership())) {
+            if (isConfirmed(change)) {
+                done(change.input);
+                return true;
+            }
+        } else if (ready && hasQuorum(target)) {
+            wanted = change;
+            leader.append(leader.withKnownStores(ChangedMembership.stepTowards(target, log.membership())));
+            return true;
+        }
+        boolean late = core.nowNanos() - change.deadlineNanos >= 0;
+        if (late) {
+            refuse(change, ChangeRefusal.CATCH_UP_TIMED_OUT);
+        }
+        return late;
+    }
+
+    /**
+     * Reporting a change as made already is a read (section 6.4): a deposed leader's membership may be out of date. The voters
+     * that the change names must reply too, which shows that they still have their disks.
+     */
+    private boolean isConfirmed(PendingChange change) {
+        if (change.confirmingRound == 0) {
+            change.confirmingRound = leader.startRound();
+        }
+        return leader.isConfirmed(change.confirmingRound, change.awaited);
     }
 
     /** The commit index has advanced: what was begun goes on, be it by an earlier leader. */
@@ -122,42 +239,70 @@ final class MembershipChanger {
         }
         if (log.membership().isJoint()) {
             leader.append(ChangedMembership.afterJoint(log.membership()));
-        } else if (wanted != null && !wanted.learning) {
-            core.tell(new Notice.ChangeDone(wanted.request, log.membership(), log.membershipIndex()));
+        } else if (wanted != null) {
+            finish(wanted);
             wanted = null;
         }
     }
 
-    /** Goes on with newcomers that have caught up, or gives them up. */
+    /** Repetitions get the same reply now, because a leader that has removed itself could not give it later. */
+    private void finish(PendingChange made) {
+        done(made.input);
+        for (PendingChange other : List.copyOf(waiting)) {
+            if (made.isRepeatedBy(other.input.change())) {
+                waiting.remove(other);
+                done(other.input);
+            }
+        }
+    }
+
+    /** Goes on with the changes that wait, oldest first. */
     void settle() {
-        if (wanted == null || !wanted.learning || !isSettled()) {
-            return;
+        for (int i = 0; i < waiting.size() && isFree(); i++) {
+            if (advance(waiting.get(i))) {
+                waiting.remove(i--);
+            }
         }
-        boolean caughtUp = true;
-        for (NodeId id : wanted.target.voters()) {
-            caughtUp &= !log.membership().isLearner(id) || leader.hasCaughtUp(id);
-        }
-        if (caughtUp && !leader.isHandingOver()) {
-            wanted.learning = false;
-            moveTo(wanted.target);
-        } else if (core.nowNanos() - wanted.deadlineNanos >= 0) {
-            core.tell(new Notice.ChangeRefused(wanted.request, ChangeRefusal.CATCH_UP_TIMED_OUT));
-            wanted = null;
+        if (!deferred.isEmpty()) {
+            List<Deferred> due = List.copyOf(deferred);
+            deferred.clear();
+            due.forEach(this::attempt);
         }
     }
 
-    /** When it is to be looked at again, if that is before {@code deadlineNanos}. */
+    private void done(Input.ChangeRequested input) {
+        core.tell(new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex()));
+    }
+
+    private void refuse(PendingChange change, ChangeRefusal reason) {
+        core.tell(new Notice.ChangeRefused(change.input.request(), reason));
+    }
+
+    /** The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests expire with a heartbeat. */
     long earlierDeadline(long deadlineNanos) {
-        return wanted != null && wanted.learning && isSettled() && wanted.deadlineNanos - deadlineNanos < 0
-                ? wanted.deadlineNanos
-                : deadlineNanos;
+        if (waiting.isEmpty() || !isFree()) {
+            return deadlineNanos;
+        }
+        long oldestNanos = waiting.get(0).deadlineNanos;
+        return oldestNanos - deadlineNanos < 0 ? oldestNanos : deadlineNanos;
     }
 
-    /** This server leads no more; its successor goes on with what is in the log, if it gets it. */
+    /** This server leads no more. A request that has appended nothing can safely go to the next leader. */
     void end() {
         if (wanted != null) {
-            core.tell(new Notice.ChangeUnknown(wanted.request));
+            core.tell(new Notice.ChangeUnknown(wanted.input.request()));
             wanted = null;
         }
+        for (PendingChange change : waiting) {
+            if (change.appended) {
+                core.tell(new Notice.ChangeUnknown(change.input.request()));
+            } else {
+                refuse(change, ChangeRefusal.NOT_LEADER);
+            }
+        }
+        waiting.clear();
+        deferred.forEach(
+                request -> core.tell(new Notice.ChangeRefused(request.input.request(), ChangeRefusal.NOT_LEADER)));
+        deferred.clear();
     }
 }

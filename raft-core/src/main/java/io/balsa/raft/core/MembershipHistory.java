@@ -21,6 +21,7 @@ final class MembershipHistory {
     record Row(long index, Membership membership) {}
 
     private final List<Row> rows = new ArrayList<>(); // the first is committed, and is never dropped
+    private final List<NodeId> former = new ArrayList<>(); // members that compacted rows had, oldest first
 
     MembershipHistory(StoredState stored) {
         rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.founding())));
@@ -29,6 +30,7 @@ final class MembershipHistory {
                 rows.add(new Row(entry.index(), Membership.decode(entry.data())));
             }
         }
+        rememberFormer(stored.founding(), rows.get(0).membership);
     }
 
     private static Row rowOf(SnapshotInfo snapshot) {
@@ -82,13 +84,27 @@ final class MembershipHistory {
     /** What stands at or below this index is committed, and only the last of it is needed. */
     void compactTo(long index) {
         while (rows.size() > 1 && rows.get(1).index <= index) {
-            rows.remove(0);
+            rememberFormer(rows.remove(0).membership, rows.get(0).membership);
         }
     }
 
     /** The log is gone, uncommitted memberships with it; the snapshot's is in effect. */
     void resetTo(SnapshotInfo snapshot) {
+        rows.forEach(row -> rememberFormer(row.membership, snapshot.membership()));
         rows.clear();
         rows.add(rowOf(snapshot));
+    }
+
+    boolean wasMember(NodeId id) {
+        return former.contains(id) || rows.stream().anyMatch(row -> row.membership.contains(id));
+    }
+
+    private void rememberFormer(Membership dropped, Membership kept) {
+        for (NodeId id : dropped.members().keySet()) {
+            if (!kept.contains(id) && !former.contains(id)) {
+                former.add(id);
+            }
+        }
+        former.subList(0, Math.max(0, former.size() - Membership.MAX_MEMBERS)).clear();
     }
 }

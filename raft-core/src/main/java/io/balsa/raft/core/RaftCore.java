@@ -228,6 +228,11 @@ public final class RaftCore implements Input.Handler {
         return log.isMending();
     }
 
+    /** Whether this {@link PreVoteReply#removedAt} shows that this server is no member any more. */
+    public boolean isObsoleteBy(long removedAt) {
+        return candidacy.isObsoleteBy(removedAt);
+    }
+
     /** Whether the timers are stopped: see {@link Input.Quiesced}. */
     public boolean isQuiescent() {
         return quiescent;

@@ -145,6 +145,11 @@ final class RaftLog {
         return memberships.asOf(index);
     }
 
+    /** Whether this server is known to be, or to have been, a member. A restart forgets most from before the snapshot. */
+    boolean wasMember(NodeId id) {
+        return memberships.wasMember(id);
+    }
+
     /** Whether nobody else can have led, as far back as the memberships are known. */
     boolean neverHadAnotherVoter(NodeId id) {
         return memberships.neverHadAnotherVoter(id);

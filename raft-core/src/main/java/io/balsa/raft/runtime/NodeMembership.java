@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.consensus.AdminRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,18 +20,16 @@ final class NodeMembership implements MembershipAdmin {
     /** The placeholder address of a non-member, whose change the core refuses. */
     private static final String NOWHERE = "unknown";
 
-    private final Function<Function<Membership, MembershipChange>, CompletableFuture<Membership>> changes;
+    private final Function<AdminRequest.Change, CompletableFuture<Membership>> changes;
     private final Consumer<List<Member>> check;
 
     /**
      * Creates the admin interface.
      *
-     * @param changes submits a change, given as a function of the current membership
+     * @param changes submits a change, and returns its future or a failed one
      * @param check throws if added or altered members are unusable
      */
-    NodeMembership(
-            Function<Function<Membership, MembershipChange>, CompletableFuture<Membership>> changes,
-            Consumer<List<Member>> check) {
+    NodeMembership(Function<AdminRequest.Change, CompletableFuture<Membership>> changes, Consumer<List<Member>> check) {
         this.changes = changes;
         this.check = check;
     }
@@ -80,12 +79,23 @@ final class NodeMembership implements MembershipAdmin {
     /** Alters the member as the core then has it, which preserves concurrent changes to its other fields. */
     private CompletableFuture<Membership> alter(long id, UnaryOperator<Member> alteration) {
         NodeId node = NodeId.of(id);
-        return changes.apply(membership -> MembershipChange.begin()
-                .alter(alteration.apply(membership.member(node).orElseGet(() -> new Member(node, NOWHERE)))));
+        return changes.apply(AdminRequest.Change.once(membership -> MembershipChange.begin()
+                .alter(alteration.apply(membership.member(node).orElseGet(() -> new Member(node, NOWHERE))))));
     }
 
     @Override
     public CompletableFuture<Membership> change(MembershipChange change) {
+        check(change);
+        return changes.apply(AdminRequest.Change.once(membership -> change));
+    }
+
+    @Override
+    public CompletableFuture<Membership> ensure(MembershipChange change) {
+        check(change);
+        return changes.apply(AdminRequest.Change.repeatable(change));
+    }
+
+    private void check(MembershipChange change) {
         Objects.requireNonNull(change, "change");
         List<Member> members = new ArrayList<>();
         for (MembershipChange.Step step : change.steps()) {
@@ -96,6 +106,5 @@ final class NodeMembership implements MembershipAdmin {
             }
         }
         check.accept(members);
-        return changes.apply(membership -> change);
     }
 }

@@ -459,6 +459,17 @@ public final class NodeRuntime implements RaftNode {
                 members -> checks.checkChange(status().membership(), members, parts::withOverride));
     }
 
+    /** Checks whether a hosted replica may be deleted: see {@link io.balsa.raft.runtime.consensus.RemovalWatch#retire}. */
+    public CompletableFuture<Boolean> retire() {
+        return ask(RunningNode::retire);
+    }
+
+    /** Whether a peer has reported this node's removal. */
+    public boolean isObsolete() {
+        RunningNode node = running;
+        return node != null && node.isObsolete();
+    }
+
     @Override
     public ClientAddresses clientAddresses() {
         return seams.hosting().map(Hosting::clientAddresses).orElse(clients);

@@ -12,7 +12,6 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Input;
@@ -49,6 +48,7 @@ import io.balsa.raft.runtime.consensus.MemberPublisher;
 import io.balsa.raft.runtime.consensus.NodeMessageRouter;
 import io.balsa.raft.runtime.consensus.Peers;
 import io.balsa.raft.runtime.consensus.ReadyDispatcher;
+import io.balsa.raft.runtime.consensus.RemovalWatch;
 import io.balsa.raft.runtime.consensus.Requests;
 import io.balsa.raft.runtime.consensus.StatusPublisher;
 import io.balsa.raft.runtime.divergence.Checkpoint;
@@ -56,6 +56,7 @@ import io.balsa.raft.runtime.divergence.DivergenceLog;
 import io.balsa.raft.runtime.divergence.DivergenceWatch;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.StoreChecks;
 import io.balsa.raft.runtime.health.Watchdog;
 import io.balsa.raft.runtime.history.GroupLog;
@@ -128,6 +129,7 @@ public final class RunningNode implements Transport.Receiver {
     private final LocalSnapshots localSnapshots;
     private final ApplyAgent apply;
     private final ConsensusAgent consensus;
+    private final RemovalWatch removal;
     private final Quarantine quarantine;
     private final DivergenceWatch divergence;
     private final SnapshotService snapshotService;
@@ -207,6 +209,7 @@ public final class RunningNode implements Transport.Receiver {
         features = new FeatureCoordinator(core, group, gate, peers, apply, completer, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
+        removal = new RemovalWatch(core, sender, parts.config());
         consensus = consensusAgent(core, sender, leadership);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
@@ -345,7 +348,7 @@ public final class RunningNode implements Transport.Receiver {
                     peers,
                     pendingBytes));
         }
-        return new NodeMessageRouter(core, intake, forwarder, divergence, sender);
+        return new NodeMessageRouter(core, intake, forwarder, divergence, removal, sender);
     }
 
     private void wakeRestorer() {
@@ -494,10 +497,19 @@ public final class RunningNode implements Transport.Receiver {
         return slot.map(future -> future);
     }
 
-    CompletableFuture<Membership> change(Function<Membership, MembershipChange> change) {
-        CompletableFuture<Membership> future = new CompletableFuture<>();
-        consensus.ask(new AdminRequest.Change(change, future));
+    CompletableFuture<Membership> change(AdminRequest.Change change) {
+        consensus.ask(change);
+        return change.future();
+    }
+
+    CompletableFuture<Boolean> retire() {
+        CompletableFuture<Boolean> future = removal.retire();
+        consensus.wake();
         return future;
+    }
+
+    boolean isObsolete() {
+        return removal.isObsolete();
     }
 
     CompletableFuture<NodeId> transfer(Optional<NodeId> target) {
@@ -522,6 +534,9 @@ public final class RunningNode implements Transport.Receiver {
                 publisher.corruption(),
                 publisher.receiveFailure(status().commitIndex()));
         problems.addAll(store.problems());
+        if (isObsolete()) {
+            problems.add(HealthCheck.OBSOLETE);
+        }
         return problems;
     }
 

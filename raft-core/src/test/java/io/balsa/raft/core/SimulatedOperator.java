@@ -23,7 +23,7 @@ final class SimulatedOperator {
 
     /** Refusals that come later, when something may have been appended. */
     private static final Set<ChangeRefusal> LATE =
-            Set.of(ChangeRefusal.CATCH_UP_TIMED_OUT, ChangeRefusal.TRANSFER_TIMED_OUT);
+            Set.of(ChangeRefusal.CATCH_UP_TIMED_OUT, ChangeRefusal.SUPERSEDED, ChangeRefusal.TRANSFER_TIMED_OUT);
 
     private final SimulatedCluster cluster;
     private final Random random;
@@ -127,7 +127,7 @@ final class SimulatedOperator {
 
     private long ask(SimulatedNode node, MembershipChange change) {
         long request = ++lastRequest;
-        ask(node, false, request, new Input.ChangeRequested(request, change));
+        ask(node, false, request, new Input.ChangeRequested(request, change, request % 3 == 0));
         return request;
     }
 

@@ -85,13 +85,13 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("while newcomers catch up")
+    @DisplayName("while the same change waits for its newcomer")
     void changeInProgressWhileCatchingUp() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
         commits(leader, 2, 3);
 
-        refuses(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.CHANGE_IN_PROGRESS);
+        refuses(leader, server -> change(server, begin().addVoter(member(5))), ChangeRefusal.CHANGE_IN_PROGRESS);
     }
 
     @Test

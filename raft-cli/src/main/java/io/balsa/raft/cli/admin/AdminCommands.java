@@ -79,7 +79,10 @@ public final class AdminCommands {
 
         final int change(Function<AdminClient, JsonNode> change) {
             JsonNode answer = change.apply(ifIndex == null ? client() : client().onlyIfAt(ifIndex));
-            StringBuilder text = new StringBuilder("done; the members are");
+            StringBuilder text = new StringBuilder(
+                    answer.path("changed").asBoolean(true)
+                            ? "done; the members are"
+                            : "already done, so nothing changed; the members are");
             for (JsonNode member : answer.path("members")) {
                 text.append(String.format(
                         "%n  %s  %s  %s",

@@ -16,11 +16,21 @@ public sealed interface AdminRequest {
     CompletableFuture<?> future();
 
     /** A membership change, computed from the membership in effect when the core receives it. */
-    record Change(Function<Membership, MembershipChange> change, CompletableFuture<Membership> future)
+    record Change(
+            Function<Membership, MembershipChange> change, boolean repeatable, CompletableFuture<Membership> future)
             implements AdminRequest {
+
+        public static Change once(Function<Membership, MembershipChange> change) {
+            return new Change(change, false, new CompletableFuture<>());
+        }
+
+        public static Change repeatable(MembershipChange change) {
+            return new Change(inEffect -> change, true, new CompletableFuture<>());
+        }
+
         @Override
         public Input toInput(long request, Membership inEffect) {
-            return new Input.ChangeRequested(request, change.apply(inEffect));
+            return new Input.ChangeRequested(request, change.apply(inEffect), repeatable);
         }
     }
 

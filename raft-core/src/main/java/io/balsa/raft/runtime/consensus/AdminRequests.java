@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * Tracks admin requests submitted to the core. Runs on the consensus thread; futures complete on the apply thread. The
- * core refuses concurrent changes, so few are pending.
+ * core limits the changes that may wait, so few are pending.
  */
 final class AdminRequests extends NoticeAdapter {
 
@@ -75,7 +75,8 @@ final class AdminRequests extends NoticeAdapter {
     public void onChangeUnknown(Notice.ChangeUnknown notice) {
         fail(
                 notice.request(),
-                new OutcomeUnknownException("the node lost its leadership; the membership change may still commit"));
+                new OutcomeUnknownException(
+                        "the node lost its leadership, or later requests took this one's place; the membership change may still commit"));
     }
 
     private void fail(long request, RaftException failure) {

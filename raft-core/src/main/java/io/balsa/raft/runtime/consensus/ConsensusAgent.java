@@ -42,6 +42,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private final ConsensusMonitor monitor;
     private final FeatureCoordinator features;
     private final CatchUpWatch catchUp = new CatchUpWatch();
+    private final RemovalWatch removal;
     private final ByteBudget inboxBytes;
     private final @Nullable Quiescence quiescence; // only on a multi-group host, like the next
     private final @Nullable ElectionGate elections;
@@ -76,14 +77,15 @@ public final class ConsensusAgent extends AbstractAgent {
         this.router = router;
         this.monitor = monitor;
         this.features = features;
+        this.removal = router.removal();
         this.inboxBytes = seams.hosting()
                 .map(host -> host.budgets().inbox())
                 .orElseGet(() -> new ByteBudget(config.maxInboxBytes()));
         this.quiescence = seams.hosting()
-                .map(host -> new Quiescence(core, host, config, this::stepCore))
+                .map(host -> new Quiescence(core, host, config, removal, this::stepCore))
                 .orElse(null);
         this.elections = seams.hosting()
-                .map(host -> new ElectionGate(core, host, this::stepCore))
+                .map(host -> new ElectionGate(core, host, removal, this::stepCore))
                 .orElse(null);
         this.batching = new ProposalBatcher(config.batching(), requests.callbacks());
         this.reads = new ReadBatcher(requests.callbacks());
@@ -206,6 +208,7 @@ public final class ConsensusAgent extends AbstractAgent {
         work += dispatchReady(nowNanos);
         work += stepFeatures(nowNanos);
         router.poll(nowNanos);
+        removal.poll();
         pollHost(nowNanos);
         if (monitor.poll(nowNanos)) {
             dispatcher.releaseSnapshots(core);
@@ -247,6 +250,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     private void pollHost(long nowNanos) {
         if (quiescence != null && elections != null) {
+            removal.pollHosted(nowNanos);
             elections.poll();
             dispatcher.releaseSlots(core);
             quiescence.poll(router.isSettled());
@@ -291,7 +295,9 @@ public final class ConsensusAgent extends AbstractAgent {
             if (features.gate().mayConflict(arrived.stamp)) {
                 dispatchReady(nowNanos); // the gate must see what earlier messages appended
             }
-            if (!arrived.message.to().equals(core.self()) || !features.admits(arrived.stamp, arrived.message)) {
+            if (!arrived.message.to().equals(core.self())
+                    || !features.admits(arrived.stamp, arrived.message)
+                    || !removal.admits(arrived.message)) {
                 continue;
             }
             if (arrived.message instanceof NodeMessage message) {
@@ -385,6 +391,7 @@ public final class ConsensusAgent extends AbstractAgent {
                 || !adminRequests.isEmpty()
                 || batching.hasWork()
                 || features.hasWork()
+                || removal.hasWork()
                 || (quiescence != null && quiescence.hasWork())
                 || router.hasWork();
     }
@@ -393,7 +400,7 @@ public final class ConsensusAgent extends AbstractAgent {
     public long nanosToDeadline() {
         long deadline = router.earlierDeadline(features.earlierDeadline(core.nextDeadlineNanos()));
         deadline = reads.earlierDeadline(batching.earlierDeadline(deadline));
-        deadline = quiescence == null ? deadline : quiescence.earlierDeadline(deadline);
+        deadline = quiescence == null ? deadline : quiescence.earlierDeadline(removal.earlierDeadline(deadline));
         monitor.expectCycleBy(deadline);
         return Math.max(0, deadline - clock.nanoTime());
     }
@@ -409,6 +416,7 @@ public final class ConsensusAgent extends AbstractAgent {
         dispatcher.stop();
         router.stop();
         features.stop();
+        removal.stop();
         requests.failAll();
         requests.failUnknown(takenProposals); // some may have been forwarded
         requests.failQueued(List.of(), takenReads);

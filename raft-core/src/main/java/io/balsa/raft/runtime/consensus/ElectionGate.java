@@ -10,18 +10,21 @@ final class ElectionGate {
 
     private final RaftCore core;
     private final Hosting host;
+    private final RemovalWatch removal;
     private final Consumer<Input> step;
     private boolean allowed;
     private boolean wanted;
 
-    ElectionGate(RaftCore core, Hosting host, Consumer<Input> step) {
+    ElectionGate(RaftCore core, Hosting host, RemovalWatch removal, Consumer<Input> step) {
         this.core = core;
         this.host = host;
+        this.removal = removal;
         this.step = step;
     }
 
     void poll() {
-        boolean wants = core.awaitsElectionTurn() || (allowed && core.leader().isEmpty() && host.mayCampaign());
+        boolean wants = !removal.isObsolete()
+                && (core.awaitsElectionTurn() || (allowed && core.leader().isEmpty() && host.mayCampaign()));
         if (wants || wanted) {
             host.wantsElection(wants);
         }

@@ -27,6 +27,7 @@ public final class NodeMessageRouter implements NodeMessage.Handler {
     private final ForwardedIntake intake;
     private final Optional<Forwarder> forwarder;
     private final DivergenceWatch divergence;
+    private final RemovalWatch removal;
     private final Sender sender;
 
     /** @param forwarder empty if forwarding is off */
@@ -35,12 +36,19 @@ public final class NodeMessageRouter implements NodeMessage.Handler {
             ForwardedIntake intake,
             Optional<Forwarder> forwarder,
             DivergenceWatch divergence,
+            RemovalWatch removal,
             Sender sender) {
         this.core = core;
         this.intake = intake;
         this.forwarder = forwarder;
         this.divergence = divergence;
+        this.removal = removal;
         this.sender = sender;
+    }
+
+    /** Takes the replies to its inquiries, which bypass the core too. */
+    RemovalWatch removal() {
+        return removal;
     }
 
     void receive(NodeMessage message) {

@@ -29,6 +29,7 @@ final class Quiescence {
 
     private final RaftCore core;
     private final Hosting host;
+    private final RemovalWatch removal;
     private final Consumer<Input> step;
     private final OverloadGrace grace;
     private final long idleNanos;
@@ -45,9 +46,10 @@ final class Quiescence {
     private long round; // at the end of the last cycle
     private volatile boolean following;
 
-    Quiescence(RaftCore core, Hosting host, RaftConfig config, Consumer<Input> step) {
+    Quiescence(RaftCore core, Hosting host, RaftConfig config, RemovalWatch removal, Consumer<Input> step) {
         this.core = core;
         this.host = host;
+        this.removal = removal;
         this.step = step;
         grace = new OverloadGrace(core, host, config.electionTimeout().toNanos(), step);
         idleNanos = config.heartbeatInterval().toNanos() * 3 / 2;
@@ -82,6 +84,10 @@ final class Quiescence {
     private void beforeMessage(Message message) {
         if (message instanceof PreVote && !host.isLive(message.from()) && !agreed.contains(message.from())) {
             return; // a host that cannot receive asks forever; the core refuses without timers
+        }
+        if (message instanceof PreVote
+                && (RemovalWatch.isInquiry(message) || !core.membership().contains(message.from()))) {
+            return; // a replica that missed its removal must not wake the group
         }
         boolean current = message.term() == core.currentTerm();
         boolean returned = absent.remove(message.from());
@@ -122,7 +128,11 @@ final class Quiescence {
             signals.forEach(this::onSignal);
         }
         boolean unanswered = !awaited.isEmpty() && nowNanos - offeredNanos >= patienceNanos();
-        if (!settled
+        if (isIdleForGood()) {
+            if (!core.isQuiescent()) {
+                quiesce();
+            }
+        } else if (!settled
                 || unanswered
                 || signals.containsKey(core.self())
                 || (core.isQuiescent() && !core.canQuiesce(participants()))) {
@@ -137,6 +147,11 @@ final class Quiescence {
                 && core.leader().isPresent()
                 && core.commitIndex() <= core.durableIndex();
         signals = Map.of();
+    }
+
+    /** An obsolete replica needs no timers: only a leader that adds it again has any use for it, and its message wakes it. */
+    private boolean isIdleForGood() {
+        return removal.isObsolete() && (core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER);
     }
 
     /**

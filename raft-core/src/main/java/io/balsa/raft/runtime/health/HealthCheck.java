@@ -17,6 +17,10 @@ import java.util.Optional;
 /** One evaluation of a node's health, from its status, metrics and watchdog. */
 public final class HealthCheck {
 
+    /** The problem of a replica whose removal a peer has reported. Its own membership and lack of a leader say nothing more. */
+    public static final Problem OBSOLETE = new Problem(
+            Kind.NO_MEMBER, "this server was removed from the group, so its replica is obsolete and can be deleted");
+
     /** A backlog up to this size clears quickly and does not affect readiness. */
     private static final long MANY_ENTRIES = 10_000;
 
@@ -47,12 +51,13 @@ public final class HealthCheck {
             Optional<String> hostStall) {
         hostStall.ifPresent(stall -> report(Kind.STALLED, stall));
         problems.addAll(known);
-        if (status.leader().isEmpty()) {
+        boolean obsolete = known.contains(OBSOLETE);
+        if (status.leader().isEmpty() && !obsolete) {
             report(Kind.NO_LEADER, "this server knows no leader");
         }
         boolean isMember =
                 status.membership().members().containsKey(status.identity().node());
-        if (!isMember) {
+        if (!isMember && !obsolete) {
             report(Kind.NO_MEMBER, "this server is not a member of the cluster");
         }
         if (status.diskFull()) {

@@ -193,19 +193,31 @@ final class GroupRegistry extends AbstractAgent {
             finishDeletion(id);
             future.complete(null);
         };
-        Runnable stop = () -> {
-            if (!force) {
-                requireRemoved(id);
-            }
-            stopThen(new Request(id, erase, future));
-        };
-        submit(new Request(id, stop, future));
+        Request stop = new Request(id, () -> stopThen(new Request(id, erase, future)), future);
+        submit(force ? stop : new Request(id, () -> whenRemoved(require(id), stop), future));
         return future;
     }
 
-    private void requireRemoved(int id) {
-        RaftStatus status = require(id).node.status();
-        if (status.membership().contains(host.parts().self()) || status.membershipIndex() > status.commitIndex()) {
+    /** A running replica asks its group, which does not block this thread. A stopped one can only go by its log. */
+    private void whenRemoved(HostedGroup group, Request next) {
+        var unused = group.node.retire().whenComplete((retired, failure) -> {
+            Runnable decide = () -> {
+                if (!group.equals(require(group.id))) {
+                    throw new GroupException(group.id, Reason.BUSY, "was restarted meanwhile; retry");
+                }
+                requireRemoved(group.id, failure == null ? retired : hasLoggedRemoval(group.node.status()));
+                next.action.run();
+            };
+            submit(new Request(group.id, decide, next.future));
+        });
+    }
+
+    private boolean hasLoggedRemoval(RaftStatus status) {
+        return !status.membership().contains(host.parts().self()) && status.membershipIndex() <= status.commitIndex();
+    }
+
+    private void requireRemoved(int id, boolean removed) {
+        if (!removed) {
             throw new GroupException(
                     id,
                     Reason.STILL_MEMBER,

@@ -10,7 +10,6 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.Termination;
@@ -338,29 +337,15 @@ public final class HostRuntime implements RaftHost {
             throw new IllegalArgumentException("host " + oldId + " cannot replace itself");
         }
         parts.transport().checkAddress(address);
-        shared.network().directory.check(successor);
+        shared.network().directory.checkCorrectable(successor);
+        HostReplacement replacement = new HostReplacement(old, successor);
         Map<Integer, Supplier<CompletableFuture<?>>> steps = new TreeMap<>();
         statuses().forEach((id, status) -> {
             if (status.isLeader() && status.membership().contains(old)) {
-                steps.put(id, () -> group(id).membership().change(replacement(status, old, successor)));
+                steps.put(id, () -> replacement.in(group(id)));
             }
         });
         return run(steps);
-    }
-
-    /** An interrupted attempt may have left the successor as a learner. */
-    private static MembershipChange replacement(RaftStatus status, NodeId old, Member successor) {
-        Membership members = status.membership();
-        MembershipChange change =
-                MembershipChange.begin().onlyIfAt(status.membershipIndex()).remove(old);
-        Member added = successor.withPriority(members.priorityOf(old));
-        if (members.isVoter(successor.id())) {
-            throw new IllegalArgumentException("host " + successor.id().value() + " is already a voter");
-        }
-        if (members.contains(successor.id())) {
-            return members.isVoter(old) ? change.promote(successor.id()) : change;
-        }
-        return members.isVoter(old) ? change.addVoter(added) : change.addLearner(added);
     }
 
     private CompletableFuture<GroupResults> run(Map<Integer, Supplier<CompletableFuture<?>>> steps) {
@@ -398,7 +383,7 @@ public final class HostRuntime implements RaftHost {
             RaftStatus status = group.node.status();
             leaders += status.isLeader() ? 1 : 0;
             quiescent += group.isQuiescent() ? 1 : 0;
-            leaderless += status.leader().isEmpty() ? 1 : 0;
+            leaderless += status.leader().isEmpty() && !group.node.isObsolete() ? 1 : 0;
         }
         int stored = all.size() + groups.unopened().size();
         return new HostStatus(

@@ -34,7 +34,7 @@ final class Multiplexer implements Transport.Receiver {
                 bundler,
                 routes,
                 parts.config().electionTimeout().toNanos());
-        directory = new PeerDirectory(parts.self(), transport);
+        directory = new PeerDirectory(parts.self(), transport, liveness::isLive);
         clients = new ClientDirectory(parts.self(), transport, directory::peers);
         silentHosts = new SilentHostLog(parts);
         dropped = new DroppedFrameLog(parts.self(), seams.clock());

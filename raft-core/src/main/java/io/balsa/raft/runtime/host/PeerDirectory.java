@@ -10,34 +10,73 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Merges the groups' peer lists into the transport's. While groups disagree about an address, as during a move, the address that
- * most of them name is used. Thread-safe.
+ * most of them name is used. An address that no group has a voter at may be mistyped: it yields to a voter's and, while the host
+ * cannot be reached, to a newer one. Thread-safe.
  */
 final class PeerDirectory {
 
+    /** How many groups name each address of one host. */
+    private static final class Addresses {
+        private final SortedMap<String, Integer> all = new TreeMap<>();
+        private final SortedMap<String, Integer> proven = new TreeMap<>(); // by a member whose store is known
+        private String correction = "";
+
+        void count(Member member, int change) {
+            add(all, member.address(), change);
+            add(proven, member.address(), member.storeId() == 0 ? 0 : change);
+        }
+
+        private static void add(Map<String, Integer> counts, String address, int change) {
+            if (counts.merge(address, change, Integer::sum) == 0) {
+                counts.remove(address);
+            }
+        }
+
+        String choose() {
+            if (proven.isEmpty() && all.containsKey(correction)) {
+                return correction;
+            }
+            return Collections.max((proven.isEmpty() ? all : proven).entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
+        }
+    }
+
     private final NodeId self;
     private final Transport transport;
-    private final SortedMap<NodeId, SortedMap<String, Integer>> uses = new TreeMap<>();
+    private final Predicate<NodeId> isLive;
+    private final SortedMap<NodeId, Addresses> uses = new TreeMap<>();
     private List<Member> announced = List.of();
     private boolean closed;
     private volatile List<NodeId> peers = List.of();
 
-    PeerDirectory(NodeId self, Transport transport) {
+    PeerDirectory(NodeId self, Transport transport, Predicate<NodeId> isLive) {
         this.self = self;
         this.transport = transport;
+        this.isLive = isLive;
     }
 
     /** One group has replaced these members, which may include this host. */
-    synchronized void replace(Collection<Member> before, Collection<Member> after) {
+    void replace(Collection<Member> before, Collection<Member> after) {
+        List<Member> unreached =
+                after.stream().filter(member -> !isLive.test(member.id())).toList();
+        replace(before, after, unreached);
+    }
+
+    private synchronized void replace(Collection<Member> before, Collection<Member> after, List<Member> unreached) {
+        for (Member member : unreached) {
+            Addresses known = uses.get(member.id());
+            if (known != null && !known.all.containsKey(member.address())) {
+                known.correction = member.address();
+            }
+        }
         after.forEach(member -> count(member, 1));
         before.forEach(member -> count(member, -1));
         List<Member> chosen = new ArrayList<>();
-        uses.forEach((id, addresses) -> chosen.add(new Member(
-                id,
-                Collections.max(addresses.entrySet(), Map.Entry.comparingByValue())
-                        .getKey())));
+        uses.forEach((id, addresses) -> chosen.add(new Member(id, addresses.choose())));
         if (closed || chosen.equals(announced)) {
             return;
         }
@@ -52,11 +91,9 @@ final class PeerDirectory {
     }
 
     private void count(Member member, int change) {
-        SortedMap<String, Integer> addresses = uses.computeIfAbsent(member.id(), id -> new TreeMap<>());
-        if (addresses.merge(member.address(), change, Integer::sum) == 0) {
-            addresses.remove(member.address());
-        }
-        if (addresses.isEmpty()) {
+        Addresses addresses = uses.computeIfAbsent(member.id(), id -> new Addresses());
+        addresses.count(member, change);
+        if (addresses.all.isEmpty()) {
             uses.remove(member.id());
         }
     }
@@ -67,19 +104,31 @@ final class PeerDirectory {
 
     /** Throws an {@link IllegalArgumentException} if the host's groups know this member only at other addresses. */
     synchronized void check(Member member) {
-        SortedMap<String, Integer> addresses = uses.get(member.id());
-        if (addresses != null && !addresses.containsKey(member.address())) {
-            throw new IllegalArgumentException("host " + member.id().value() + " has the address "
-                    + addresses.firstKey() + " in other groups, not " + member.address());
+        Addresses addresses = uses.get(member.id());
+        if (addresses != null && !addresses.all.containsKey(member.address())) {
+            throw new IllegalArgumentException("host " + member.id().value() + " has the address " + addresses.choose()
+                    + " in other groups, not " + member.address());
         }
+    }
+
+    /** The same, but accepts a correction: the host is no known voter, and cannot be reached at its present address. */
+    void checkCorrectable(Member member) {
+        if (isLive.test(member.id()) || isProven(member.id())) {
+            check(member);
+        }
+    }
+
+    private synchronized boolean isProven(NodeId host) {
+        Addresses addresses = uses.get(host);
+        return addresses != null && !addresses.proven.isEmpty();
     }
 
     /** One sentence for each host with several addresses. */
     synchronized List<String> conflicts() {
         return uses.entrySet().stream()
-                .filter(host -> host.getValue().size() > 1)
+                .filter(host -> host.getValue().all.size() > 1)
                 .map(host -> "groups disagree about the address of host "
-                        + host.getKey().value() + ": " + host.getValue().keySet())
+                        + host.getKey().value() + ": " + host.getValue().all.keySet())
                 .toList();
     }
 

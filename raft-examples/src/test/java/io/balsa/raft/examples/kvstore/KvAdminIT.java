@@ -57,7 +57,8 @@ class KvAdminIT {
         assertThat(command("add", "--learner", "3", address).out()).contains("3  " + address + "  learner");
         assertRefused("ALREADY_A_MEMBER", "add", "3", "http://127.0.0.1:1");
         operator.done("POST", "/admin/members/3/promote", java.util.Map.of());
-        assertRefused("ALREADY_A_VOTER", "promote", "3");
+        assertThat(command("promote", "3").out()).contains("already done");
+        assertThat(command("add", "3", address).out()).contains("already done", "3  " + address + "  voter");
         JsonNode members =
                 StrictJson.readObject(command("members", "--json").out().getBytes(StandardCharsets.UTF_8));
         assertThat(members.path("members")).hasSize(3);
@@ -73,6 +74,7 @@ class KvAdminIT {
         assertThat(command("transfer", "" + other).out()).isEqualTo(lines("server " + other + " leads now"));
         assertRefused("ALREADY_LEADS", "transfer", "" + other);
         assertThat(command("remove", "3", "--json").out()).contains("\"members\":[{\"id\":1,");
+        assertThat(command("remove", "3").out()).contains("already done");
         assertThat(command("remove", "" + leader).exitCode()).isZero();
         assertRefused("LAST_VOTER", "remove", "" + other);
     }

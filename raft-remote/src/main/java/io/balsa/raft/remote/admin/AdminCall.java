@@ -7,6 +7,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
@@ -32,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +46,7 @@ final class AdminCall {
     private static final Duration LONGEST = Duration.ofMinutes(6); // more than a node lets a new member take
 
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(20);
+    private static final int ALTER_ATTEMPTS = 3;
     private static final long NO_INDEX = -1; // where no membership stands, so a change on that condition is refused
 
     private final RaftNode node;
@@ -75,7 +78,7 @@ final class AdminCall {
                 case EXPORT -> export();
                 case DIGEST -> digests.serve(node, request);
                 case TRANSFER -> transfer();
-                case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> change(changeOf(route, ifIndex));
+                case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> changeMember(route, ifIndex);
             };
         } catch (IllegalArgumentException e) {
             throw new HttpProblem(400, String.valueOf(e.getMessage()));
@@ -110,28 +113,28 @@ final class AdminCall {
         return change(conditional(change, ifIndex));
     }
 
-    private MembershipChange changeOf(AdminRoute route, OptionalLong ifIndex) {
+    private Response changeMember(AdminRoute route, OptionalLong ifIndex) throws IOException {
         NodeId id = NodeId.of(route.id());
         byte[] body = request.body();
         MembershipChange begin = MembershipChange.begin();
         return switch (route.kind()) {
             case ADDRESS -> {
                 String address = peerAddress(AdminJson.readAddress(body));
-                yield alter(id, ifIndex, member -> member.withAddress(address));
+                yield change(() -> alter(id, ifIndex, member -> member.withAddress(address), ALTER_ATTEMPTS));
             }
             case PRIORITY -> {
                 int priority = AdminJson.readPriority(body);
-                yield alter(id, ifIndex, member -> member.withPriority(priority));
+                yield change(() -> alter(id, ifIndex, member -> member.withPriority(priority), ALTER_ATTEMPTS));
             }
             default -> {
                 AdminJson.readNothing(body);
-                yield conditional(
+                yield change(conditional(
                         switch (route.kind()) {
                             case PROMOTE -> begin.promote(id);
                             case DEMOTE -> begin.demote(id);
                             default -> begin.remove(id);
                         },
-                        ifIndex);
+                        ifIndex));
             }
         };
     }
@@ -140,19 +143,40 @@ final class AdminCall {
         return ifIndex.isPresent() ? change.onlyIfAt(ifIndex.getAsLong()) : change;
     }
 
-    /** The rest of the member stays as it is: so this is always made of what is there, on the condition that it still is. */
-    private MembershipChange alter(NodeId id, OptionalLong ifIndex, UnaryOperator<Member> alteration) {
+    /**
+     * The member's other fields must stay as they are, so the change is conditional on the membership that they were read from. If
+     * the caller has set no condition, it is tried again when another change gets in between.
+     */
+    private CompletableFuture<Membership> alter(
+            NodeId id, OptionalLong ifIndex, UnaryOperator<Member> alteration, int attempts) {
         RaftStatus status = node.status();
         Member present = status.membership().member(id).orElseGet(() -> new Member(id, "unknown"));
         long seen = status.membershipIndex();
-        return MembershipChange.begin()
+        MembershipChange change = MembershipChange.begin()
                 .alter(alteration.apply(present))
                 .onlyIfAt(ifIndex.orElse(seen) == seen ? seen : NO_INDEX);
+        return node.membership().ensure(change).exceptionallyCompose(failure -> {
+            boolean overtaken = failure instanceof ChangeRefusedException refused
+                    && refused.reason() == ChangeRefusal.MEMBERSHIP_HAS_CHANGED;
+            return overtaken && ifIndex.isEmpty() && attempts > 1
+                    ? alter(id, ifIndex, alteration, attempts - 1)
+                    : CompletableFuture.failedFuture(failure);
+        });
     }
 
     private Response change(MembershipChange change) throws IOException {
-        CompletableFuture<Membership> future = node.membership().change(change);
-        return await(future, membership -> Reply.json(200, AdminJson.changed(membership, node.status())));
+        return change(() -> node.membership().ensure(change));
+    }
+
+    private Response change(Supplier<CompletableFuture<Membership>> change) throws IOException {
+        Membership before = node.status().membership();
+        return await(change.get(), after -> changed(before, after));
+    }
+
+    private Response changed(Membership before, Membership after) {
+        Map<String, @Nullable Object> json = AdminJson.changed(after, node.status());
+        json.put("changed", !after.equals(before));
+        return Reply.json(200, json);
     }
 
     private Response transfer() throws IOException {

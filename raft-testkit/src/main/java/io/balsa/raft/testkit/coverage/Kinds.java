@@ -56,6 +56,7 @@ final class Kinds implements Input.Handler, Notice.Handler {
                     case NOTHING_TO_CHANGE -> Mark.CHANGE_REFUSAL_NOTHING_TO_CHANGE;
                     case LAGS -> Mark.CHANGE_REFUSAL_LAGS;
                     case CATCH_UP_TIMED_OUT -> Mark.CHANGE_REFUSAL_CATCH_UP_TIMED_OUT;
+                    case SUPERSEDED -> Mark.CHANGE_REFUSAL_SUPERSEDED;
                     case ALREADY_LEADS -> Mark.CHANGE_REFUSAL_ALREADY_LEADS;
                     case NO_SUCCESSOR -> Mark.CHANGE_REFUSAL_NO_SUCCESSOR;
                     case TRANSFER_TIMED_OUT -> Mark.CHANGE_REFUSAL_TRANSFER_TIMED_OUT;

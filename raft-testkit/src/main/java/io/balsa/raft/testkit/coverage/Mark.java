@@ -77,6 +77,8 @@ public enum Mark {
     CHANGE_REFUSAL_LAGS,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#CATCH_UP_TIMED_OUT}. */
     CHANGE_REFUSAL_CATCH_UP_TIMED_OUT,
+    /** See {@link io.balsa.raft.cluster.ChangeRefusal#SUPERSEDED}. */
+    CHANGE_REFUSAL_SUPERSEDED,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#ALREADY_LEADS}. */
     CHANGE_REFUSAL_ALREADY_LEADS,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#NO_SUCCESSOR}. */

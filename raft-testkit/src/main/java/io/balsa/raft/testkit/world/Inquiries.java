@@ -133,7 +133,7 @@ final class Inquiries {
                     || IN_THE_WAY.contains(refusal.reason())
                     || request.refusals().contains(refusal.reason());
             require(expected, request, failure);
-            if (refusal.reason() == ChangeRefusal.CATCH_UP_TIMED_OUT) {
+            if (refusal.reason() == ChangeRefusal.CATCH_UP_TIMED_OUT || refusal.reason() == ChangeRefusal.SUPERSEDED) {
                 return; // it stays a learner
             }
         } else if (answer.get() instanceof ProposalRefusedException) {

@@ -29,8 +29,9 @@ public final class Refusals {
             case CHANGE_IN_PROGRESS -> "another membership change is in progress; try again when it is done";
             case TRANSFER_IN_PROGRESS -> "the leadership is being transferred; try again in a moment";
             case MEMBERSHIP_HAS_CHANGED -> "the membership has changed; read it again before retrying";
-            case ALREADY_A_MEMBER -> "a member with this id already exists";
-            case NOT_A_MEMBER -> "there is no member with this id";
+            case ALREADY_A_MEMBER ->
+                "a member with this id already exists, with another address or role; readdress, demote or remove it";
+            case NOT_A_MEMBER -> "there is no member with this id: it is mistyped, or was removed earlier";
             case ALREADY_A_VOTER -> "the server is already a voter";
             case NOT_A_VOTER -> "the server is not a voter";
             case ADDRESS_IN_USE -> "another member has this address";
@@ -42,8 +43,9 @@ public final class Refusals {
             case NOTHING_TO_CHANGE -> "the membership would not change";
             case LAGS -> "the server lags too far behind; wait until it has caught up";
             case CATCH_UP_TIMED_OUT ->
-                "the server did not catch up in time and remains a learner: check that it is running, then"
-                        + " promote it";
+                "the server did not catch up in time, and a new one remains a learner: check that it is running at"
+                        + " that address, then repeat the request, or remove it";
+            case SUPERSEDED -> "a later membership change withdrew this one; list the members before repeating it";
             case ALREADY_LEADS -> "the server is already the leader";
             case NO_SUCCESSOR -> "there is no other voter to transfer leadership to";
             case TRANSFER_TIMED_OUT -> "the leadership transfer timed out; the leader is unchanged";

@@ -1,0 +1,98 @@
+package io.balsa.raft.core;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** A membership change that a leader has accepted. Other changes may pass it while it waits for its new voters. */
+final class PendingChange {
+
+    final Input.ChangeRequested input;
+    final long deadlineNanos;
+
+    /** The members that must be able to vote before the change is made, or reported as made. */
+    final SortedSet<NodeId> awaited = new TreeSet<>();
+
+    /** Whether it has appended a membership, so that it can no longer be said to have had no effect. */
+    boolean appended;
+
+    /** The heartbeat round that confirms that nothing remains to do; 0 until that is needed. */
+    long confirmingRound;
+
+    private final Membership base;
+    private final Membership requested;
+    private Membership target;
+    private long targetIndex; // of the membership that the target was computed from
+
+    /** The leader's log must already have the newcomers as learners. */
+    PendingChange(Input.ChangeRequested input, RaftLog log, Membership requested, long deadlineNanos) {
+        this.input = input;
+        this.deadlineNanos = deadlineNanos;
+        this.requested = requested;
+        base = log.membership();
+        target = requested;
+        targetIndex = log.membershipIndex();
+    }
+
+    /**
+     * What the change makes of the membership in effect.
+     *
+     * @throws ChangedMembership.Impossible if the changes that have passed it rule it out
+     */
+    Membership target(RaftLog log) throws ChangedMembership.Impossible {
+        if (targetIndex != log.membershipIndex()) {
+            if (input.change().expectedIndex().isPresent()) {
+                ChangedMembership.requireSameButForStores(base, log.membership());
+            }
+            target = ChangedMembership.rebased(base, requested, awaited, log.membership());
+            targetIndex = log.membershipIndex();
+        }
+        return target;
+    }
+
+    boolean isRepeatedBy(MembershipChange later) {
+        return input.change().steps().equals(later.steps());
+    }
+
+    /**
+     * Whether a later change has other plans for a server that this one names. A correction must never run beside the change
+     * that it corrects: two replacements by one newcomer would remove two voters.
+     */
+    boolean isContradictedBy(MembershipChange later, Membership inEffect) {
+        List<MembershipChange.Step> own = input.change().steps();
+        if (isRepeatedBy(later)) {
+            return false;
+        }
+        boolean adds = later.steps().stream().anyMatch(MembershipChange.Add.class::isInstance);
+        return later.steps().stream()
+                .filter(step -> adds || !own.contains(step))
+                .filter(step -> !changesOnlyPriority(step, inEffect))
+                .anyMatch(step -> own.stream().anyMatch(mine -> subject(mine).equals(subject(step))));
+    }
+
+    private static boolean changesOnlyPriority(MembershipChange.Step step, Membership inEffect) {
+        return step instanceof MembershipChange.Alter alter
+                && inEffect.member(alter.member().id())
+                        .map(Member::address)
+                        .filter(alter.member().address()::equals)
+                        .isPresent();
+    }
+
+    /** The server that a step is about. */
+    static NodeId subject(MembershipChange.Step step) {
+        if (step instanceof MembershipChange.Add add) {
+            return add.member().id();
+        } else if (step instanceof MembershipChange.Alter alter) {
+            return alter.member().id();
+        } else if (step instanceof MembershipChange.Promote promote) {
+            return promote.id();
+        } else if (step instanceof MembershipChange.Demote demote) {
+            return demote.id();
+        }
+        return ((MembershipChange.Remove) step).id();
+    }
+}

@@ -1,0 +1,252 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.storage.LogPosition;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out from its peers whether this replica was removed, which its own log may never show (ADR 102). Runs on the consensus
+ * thread, except where noted.
+ *
+ * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica that does not
+ * campaign sends an inquiry instead: a pre-vote with an empty log, whose term is a nonce. Every release replies to it, and it changes
+ * no state.
+ */
+public final class RemovalWatch {
+
+    /** Nonces lie above all terms, and below those of a {@link io.balsa.raft.message.LevelProbe}. */
+    private static final long FIRST_NONCE = 1L << 60;
+
+    private static final int CHECK_TIMEOUTS = 3; // outlasts a follower's belief in a dead leader
+    private static final int FIRST_PAUSE_TIMEOUTS = 2;
+    private static final int LONGEST_PAUSE_TIMEOUTS = 32;
+
+    /** A check before a deletion. Only replies to its own inquiries count. */
+    private static final class Check {
+        private final CompletableFuture<Boolean> future = new CompletableFuture<>();
+        private final SortedMap<NodeId, Long> removedAt = new TreeMap<>();
+        private final long nonce;
+        private final long deadlineNanos;
+        private long repeatNanos;
+
+        Check(long nonce, long nowNanos, long deadlineNanos) {
+            this.nonce = nonce;
+            this.deadlineNanos = deadlineNanos;
+            repeatNanos = nowNanos;
+        }
+    }
+
+    private final RaftCore core;
+    private final Sender sender;
+    private final long timeoutNanos;
+    private final long intervalNanos;
+    private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>();
+    private volatile @Nullable Check check;
+    private volatile boolean obsolete;
+    private volatile boolean stopped;
+    private long reportedAt; // the latest removal that a peer has reported
+    private boolean retired;
+    private long pauseNanos; // between inquiries; 0 while none is due
+    private long inquiryNanos;
+
+    /** A watch for the replica that this core runs. */
+    public RemovalWatch(RaftCore core, Sender sender, RaftConfig config) {
+        this.core = core;
+        this.sender = sender;
+        timeoutNanos = config.electionTimeout().toNanos();
+        intervalNanos = config.heartbeatInterval().toNanos();
+    }
+
+    /** Whether a message is an inquiry, or the reply to one. */
+    public static boolean isInquiry(Message message) {
+        long term = message instanceof PreVoteReply reply ? reply.requestTerm() : message.term();
+        return (message instanceof PreVote || message instanceof PreVoteReply) && term / FIRST_NONCE == 1;
+    }
+
+    /** Whether a peer has reported this replica's removal, and no leader has contacted it since. Called by any thread. */
+    public boolean isObsolete() {
+        return obsolete;
+    }
+
+    /**
+     * Checks whether the group can do without this replica. If so, the replica takes no more messages, so that no leader can come to
+     * count on it before it is stopped. Called by any thread, which must then wake the consensus agent.
+     *
+     * @return completes on the consensus thread
+     */
+    public CompletableFuture<Boolean> retire() {
+        CompletableFuture<Boolean> future = new CompletableFuture<>();
+        requests.put(future);
+        if (stopped) {
+            stop();
+        }
+        return future;
+    }
+
+    /** Notes what a message says about this replica, and returns whether the core should see it. */
+    boolean admits(Message message) {
+        if (message instanceof PreVoteReply reply) {
+            Check running = check;
+            if (running != null && reply.requestTerm() == running.nonce) {
+                running.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
+            }
+            onReport(reply.removedAt());
+            return !retired && !isInquiry(reply);
+        }
+        if (message instanceof RequestVoteReply reply) {
+            onReport(reply.removedAt());
+        }
+        return !retired;
+    }
+
+    /** A peer reports every joining replica as a non-member, but an empty one is waiting to be added. */
+    private void onReport(long removedAt) {
+        if (core.leader().isEmpty() && !isJoining() && core.isObsoleteBy(removedAt)) {
+            reportedAt = Math.max(reportedAt, removedAt);
+            obsolete = true;
+        }
+    }
+
+    private boolean isJoining() {
+        return core.lastIndex() == 0 && !core.membership().contains(core.self());
+    }
+
+    /** Ends a cycle. */
+    void poll() {
+        if (obsolete && (core.leader().isPresent() || !core.isObsoleteBy(reportedAt))) {
+            obsolete = false;
+        }
+    }
+
+    /** Ends a cycle on a multi-group host, where replicas send inquiries and can be deleted. */
+    void pollHosted(long nowNanos) {
+        inquireIfSilent(nowNanos);
+        if (!requests.isEmpty()) {
+            Check running = check;
+            Check joined = running != null
+                    ? running
+                    : new Check(
+                            FIRST_NONCE | (nowNanos & (FIRST_NONCE - 1)),
+                            nowNanos,
+                            nowNanos + CHECK_TIMEOUTS * timeoutNanos);
+            check = joined;
+            requests.takeAll().forEach(request -> forward(joined.future, request));
+        }
+        Check running = check;
+        if (running != null) {
+            advance(running, nowNanos);
+        }
+    }
+
+    private static void forward(CompletableFuture<Boolean> result, CompletableFuture<Boolean> request) {
+        var unused = result.whenComplete((removed, failure) -> {
+            if (failure == null) {
+                request.complete(removed);
+            } else {
+                request.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** A voter finds out by campaigning. Any other replica without a leader asks, ever less often. */
+    private void inquireIfSilent(long nowNanos) {
+        boolean silent = core.leader().isEmpty() && (core.role() == RaftRole.LEARNER || core.isUnderRepair());
+        if (!silent || obsolete || isJoining()) {
+            pauseNanos = 0;
+        } else if (pauseNanos == 0) {
+            pauseNanos = FIRST_PAUSE_TIMEOUTS * timeoutNanos;
+            inquiryNanos = nowNanos + pauseNanos;
+        } else if (nowNanos - inquiryNanos >= 0) {
+            inquire(FIRST_NONCE);
+            inquiryNanos = nowNanos + pauseNanos;
+            pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_TIMEOUTS * timeoutNanos);
+        }
+    }
+
+    private void advance(Check running, long nowNanos) {
+        boolean late = nowNanos - running.deadlineNanos >= 0;
+        if (retired || isReportedRemoved(running) || (late && isRemovedAsFarAsKnown(running))) {
+            retired = true;
+            finish(running, true);
+        } else if (late || isStaying(running)) {
+            finish(running, false);
+        } else if (nowNanos - running.repeatNanos >= 0) {
+            inquire(running.nonce);
+            running.repeatNanos = nowNanos + intervalNanos;
+        }
+    }
+
+    private void finish(Check running, boolean removed) {
+        check = null;
+        running.future.complete(removed);
+    }
+
+    /** While a leader sends to this replica, it may be adding it again, and a follower may not know that yet. */
+    private boolean isReportedRemoved(Check running) {
+        return core.leader().isPresent()
+                ? core.isObsoleteBy(running.removedAt.getOrDefault(core.leader().get(), 0L))
+                : running.removedAt.values().stream().anyMatch(core::isObsoleteBy);
+    }
+
+    /** With no peer left to contradict it, the replica's own knowledge decides. */
+    private boolean isRemovedAsFarAsKnown(Check running) {
+        boolean byOwnLog = !core.membership().contains(core.self()) && core.membershipIndex() <= core.commitIndex();
+        return core.leader().isEmpty() && !running.removedAt.containsValue(0L) && (obsolete || byOwnLog);
+    }
+
+    /** Whether neither this replica nor its leader knows of a removal, so that there is nothing to wait for. */
+    private boolean isStaying(Check running) {
+        Membership membership = core.membership();
+        NodeId self = core.self();
+        return (membership.voters().contains(self) || membership.learners().contains(self))
+                && core.leader()
+                        .filter(leader -> leader.equals(self) || running.removedAt.containsKey(leader))
+                        .isPresent();
+    }
+
+    private void inquire(long nonce) {
+        SortedSet<NodeId> peers = new TreeSet<>(core.membership().members().keySet());
+        core.leader().ifPresent(peers::add);
+        peers.remove(core.self());
+        peers.forEach(peer -> sender.send(new PreVote(nonce, core.self(), peer, LogPosition.ZERO)));
+        sender.flush();
+    }
+
+    boolean hasWork() {
+        return !requests.isEmpty();
+    }
+
+    long earlierDeadline(long deadlineNanos) {
+        Check running = check;
+        long earliest =
+                running != null && running.repeatNanos - deadlineNanos < 0 ? running.repeatNanos : deadlineNanos;
+        return pauseNanos != 0 && inquiryNanos - earliest < 0 ? inquiryNanos : earliest;
+    }
+
+    /** Fails the waiting checks. Also called by other threads. */
+    void stop() {
+        stopped = true;
+        NodeStoppedException failure = new NodeStoppedException("the node has stopped");
+        requests.takeAll().forEach(request -> request.completeExceptionally(failure));
+        Check running = check;
+        if (running != null) {
+            running.future.completeExceptionally(failure);
+        }
+    }
+}

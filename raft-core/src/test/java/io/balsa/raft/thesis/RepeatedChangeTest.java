@@ -1,0 +1,389 @@
+package io.balsa.raft.thesis;
+
+import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.thesis.Operator.begin;
+import static io.balsa.raft.thesis.Operator.commits;
+import static io.balsa.raft.thesis.Operator.heard;
+import static io.balsa.raft.thesis.Operator.id;
+import static io.balsa.raft.thesis.Operator.learners;
+import static io.balsa.raft.thesis.Operator.member;
+import static io.balsa.raft.thesis.Operator.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.Setup;
+import io.balsa.raft.core.TestServer;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.TimeoutNow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/** Withdrawing, passing and repeating membership changes. Requests are numbered from 1, in the order they are made. */
+@DisplayName("A membership change")
+class RepeatedChangeTest {
+
+    private static final MembershipChange ADD = begin().addVoter(member(4));
+    private static final MembershipChange REPLACE = begin().remove(id(3)).addVoter(member(4));
+
+    private TestServer leader = Setup.cluster(3).log(1, 1).leader(1);
+    private long requests;
+
+    private void change(MembershipChange change) {
+        leader.happens(new Input.ChangeRequested(++requests, change));
+    }
+
+    private void ensure(MembershipChange change) {
+        leader.happens(new Input.ChangeRequested(++requests, change, true));
+    }
+
+    /** Leaves a change waiting for node 4, which is a committed learner. */
+    private void waitsForLearner(MembershipChange change) {
+        change(change);
+        commits(leader, 2, 3);
+    }
+
+    /** These followers reply to the next heartbeats. */
+    private void confirm(long... followers) {
+        long round = Operator.nextRound(leader);
+        for (long follower : followers) {
+            heard(leader, follower, round, 0);
+        }
+    }
+
+    /** These followers acknowledge everything, until the leader appends no more. */
+    private void settle(long... followers) {
+        for (long last = -1; last != leader.core().lastIndex(); ) {
+            last = leader.core().lastIndex();
+            commits(leader, followers);
+        }
+    }
+
+    private List<String> replies() {
+        List<String> replies = new ArrayList<>();
+        for (Notice notice : leader.takeNotices()) {
+            if (notice instanceof Notice.ChangeDone done) {
+                replies.add(done.request() + " done");
+            } else if (notice instanceof Notice.ChangeRefused refused) {
+                replies.add(refused.request() + " " + refused.reason());
+            } else if (notice instanceof Notice.ChangeUnknown unknown) {
+                replies.add(unknown.request() + " unknown");
+            }
+        }
+        return replies;
+    }
+
+    private void isDeposed() {
+        leader.receives(new Heartbeat(leader.core().currentTerm() + 1, id(2), id(1), 0, 1));
+    }
+
+    @Nested
+    @DisplayName("that waits for its learner")
+    class Waiting {
+
+        @Test
+        @DisplayName("is withdrawn by removing the learner")
+        void removed() {
+            waitsForLearner(ADD);
+
+            change(begin().remove(id(4)));
+            settle(2, 3);
+
+            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(learners(leader)).isEmpty();
+        }
+
+        @Test
+        @DisplayName("is withdrawn by readdressing the learner, which then stays one")
+        void readdressed() {
+            waitsForLearner(REPLACE);
+
+            change(begin().alter(Member.of(4, "corrected")));
+            settle(2, 3, 4);
+
+            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+        }
+
+        @Test
+        @DisplayName("is withdrawn by a request to keep the learner one")
+        void keptALearner() {
+            waitsForLearner(ADD);
+
+            ensure(begin().demote(id(4)));
+            settle(2, 3, 4);
+            confirm(2);
+
+            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(learners(leader)).containsExactly(4L);
+        }
+
+        @Test
+        @DisplayName("is withdrawn by its correction, so that one newcomer never replaces two voters")
+        void corrected() {
+            waitsForLearner(begin().remove(id(2)).addVoter(member(4)));
+
+            ensure(REPLACE);
+            settle(2, 3, 4);
+
+            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
+        }
+
+        @Test
+        @DisplayName("is not withdrawn by a request that is refused")
+        void refusedRequest() {
+            waitsForLearner(ADD);
+
+            ensure(begin().addVoter(Member.of(4, "elsewhere")));
+            settle(2, 3, 4);
+
+            assertThat(replies()).containsExactly("2 ALREADY_A_MEMBER", "1 done");
+        }
+
+        @Test
+        @DisplayName("lets other changes pass, and does not undo them")
+        void passed() {
+            waitsForLearner(ADD);
+
+            change(begin().remove(id(3)).alter(member(4).withPriority(7)));
+            settle(2);
+            settle(2, 4);
+
+            assertThat(replies()).containsExactly("2 done", "1 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
+            assertThat(leader.core().membership().priorityOf(id(4))).isEqualTo(7);
+        }
+
+        @Test
+        @DisplayName("lets another newcomer pass")
+        void passedByNewcomer() {
+            waitsForLearner(ADD);
+
+            change(begin().addVoter(member(5)));
+            settle(2, 3, 5);
+
+            assertThat(replies()).containsExactly("2 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 3L, 5L);
+        }
+
+        @Test
+        @DisplayName("goes on when the voter that it replaces is removed first")
+        void oldRemoved() {
+            waitsForLearner(REPLACE);
+
+            change(begin().remove(id(3)));
+            settle(2);
+            settle(2, 4);
+
+            assertThat(replies()).containsExactly("2 done", "1 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
+        }
+
+        @Test
+        @DisplayName("ends when another change passes, if it is conditional")
+        void conditional() {
+            waitsForLearner(ADD.onlyIfAt(0));
+
+            change(begin().remove(id(3)));
+            settle(2, 4);
+
+            assertThat(replies()).containsExactly("2 done", "1 SUPERSEDED");
+        }
+
+        @Test
+        @DisplayName("lets the leadership be transferred, and then has an unknown outcome")
+        void transfer() {
+            waitsForLearner(ADD);
+
+            Operator.transfer(leader, 2);
+            assertThat(leader.takeSent(TimeoutNow.class)).hasSize(1);
+            isDeposed();
+
+            assertThat(replies()).containsExactly("1 unknown");
+        }
+
+        @Test
+        @DisplayName("does not keep a wiped voter from losing its vote and getting it back")
+        void wipedVoter() {
+            waitsForLearner(ADD);
+            recordStores();
+
+            heard(leader, 3, Operator.nextRound(leader), 99);
+            leader.waits(HEARTBEAT);
+            assertThat(voters(leader)).containsExactly(1L, 2L);
+            settle(2, 3);
+            leader.waits(HEARTBEAT);
+            settle(2, 3);
+
+            assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+            assertThat(replies()).isEmpty();
+        }
+    }
+
+    private void recordStores() {
+        for (long waited = 0; waited <= 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
+            long round = Operator.nextRound(leader);
+            heard(leader, 2, round, 22);
+            heard(leader, 3, round, 33);
+        }
+        settle(2, 3);
+        assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(33);
+    }
+
+    @Nested
+    @DisplayName("that is repeated")
+    class Repeated {
+
+        @Test
+        @DisplayName("waits for the lagging learner of an earlier leader, and promotes it")
+        void laggingLearner() {
+            leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
+                    .log(1, 1)
+                    .elected(1);
+
+            ensure(REPLACE);
+            settle(2, 3);
+            assertThat(learners(leader)).containsExactly(4L);
+            settle(2, 4);
+
+            assertThat(replies()).containsExactly("1 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
+        }
+
+        @Test
+        @DisplayName("joins the attempt that still waits, even one that removes the leader")
+        void joins() {
+            MembershipChange replaceLeader = begin().remove(id(1)).addVoter(member(4));
+            waitsForLearner(replaceLeader);
+
+            ensure(replaceLeader);
+            settle(2, 3, 4);
+
+            assertThat(replies()).containsExactly("1 done", "2 done");
+        }
+
+        @Test
+        @DisplayName("takes the place of its oldest attempt when too many wait")
+        void bounded() {
+            waitsForLearner(ADD);
+
+            for (int i = 0; i < 9; i++) {
+                ensure(ADD);
+            }
+
+            assertThat(replies()).containsExactly("1 unknown", "2 unknown");
+        }
+
+        @Test
+        @DisplayName("waits for the joint membership of an earlier leader to end")
+        void joint() {
+            leader = Setup.of(Setup.membership(Set.of(1L, 2L, 4L), Set.of(1L, 2L, 3L), Set.of()))
+                    .elected(1);
+
+            ensure(REPLACE);
+            settle(2, 4);
+            confirm(2, 4);
+
+            assertThat(replies()).containsExactly("1 done");
+        }
+
+        @Test
+        @DisplayName("is refused if the change before it is not committed in two election timeouts")
+        void deferralEnds() {
+            change(begin().demote(id(3)));
+
+            ensure(ADD);
+            for (long waited = 0; waited < 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
+                confirm(2);
+            }
+
+            assertThat(replies()).containsExactly("2 CHANGE_IN_PROGRESS");
+        }
+
+        @Test
+        @DisplayName("appends nothing if it is made, and succeeds once a quorum confirms the leader")
+        void made() {
+            long last = leader.core().lastIndex();
+
+            ensure(begin().addVoter(member(3)));
+            ensure(begin().alter(member(2)));
+            ensure(begin().promote(id(1)));
+            assertThat(replies()).isEmpty();
+            confirm(3);
+
+            assertThat(replies()).containsExactly("1 done", "2 done", "3 done");
+            assertThat(leader.core().lastIndex()).isEqualTo(last);
+        }
+
+        @Test
+        @DisplayName("is sent on by a leader that turns out to be deposed")
+        void deposed() {
+            ensure(begin().addVoter(member(3)));
+
+            isDeposed();
+
+            assertThat(replies()).containsExactly("1 NOT_LEADER");
+        }
+
+        @Test
+        @DisplayName("does not succeed for a voter that lost its disk until that votes again")
+        void wiped() {
+            recordStores();
+
+            ensure(begin().addVoter(member(3)));
+            confirm(2);
+            heard(leader, 3, Operator.nextRound(leader), 99);
+            confirm(2, 3);
+            settle(2);
+            assertThat(replies()).isEmpty();
+            settle(2, 3);
+
+            assertThat(replies()).containsExactly("1 done");
+            assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(99);
+            assertThat(voters(leader)).contains(3L);
+        }
+
+        @Test
+        @DisplayName("succeeds in removing a former member, but not a server that never was one")
+        void remove() {
+            change(begin().remove(id(3)));
+            settle(2);
+
+            ensure(begin().remove(id(3)));
+            ensure(begin().remove(id(33)));
+            confirm(2);
+
+            assertThat(replies()).containsExactly("1 done", "3 NOT_A_MEMBER", "2 done");
+        }
+
+        @Test
+        @DisplayName("is refused in a state that no earlier attempt can have left")
+        void mistyped() {
+            change(begin().addLearner(member(4)));
+            settle(2, 3, 4);
+
+            ensure(begin().addVoter(Member.of(3, "elsewhere")));
+            ensure(begin().addLearner(member(3)));
+            ensure(begin().remove(id(2)).addVoter(member(3)));
+            ensure(begin().remove(id(33)).addVoter(member(4)));
+            ensure(begin().remove(id(33)).addVoter(member(5)));
+
+            assertThat(replies())
+                    .containsExactly(
+                            "1 done",
+                            "2 ALREADY_A_MEMBER",
+                            "3 ALREADY_A_MEMBER",
+                            "4 ALREADY_A_MEMBER",
+                            "5 NOT_A_MEMBER",
+                            "6 NOT_A_MEMBER");
+        }
+    }
+}
