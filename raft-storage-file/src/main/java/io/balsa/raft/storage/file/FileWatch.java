@@ -13,6 +13,7 @@ final class FileWatch {
 
     private final Disk disk;
     private final Map<String, Object> keys = new ConcurrentSkipListMap<>();
+    private volatile String identityFile = FileNames.IDENTITY;
 
     FileWatch(Disk disk) {
         this.disk = disk;
@@ -23,13 +24,18 @@ final class FileWatch {
         disk.fileKey(name).ifPresent(key -> keys.put(name, key));
     }
 
+    /** Says which file holds the identity, which has another name during a restore. */
+    void expectIdentityIn(String name) {
+        identityFile = name;
+    }
+
     void forget(String name) {
         keys.remove(name);
     }
 
     /** Throws if the identity file is missing, or a watched name no longer leads to the same file. */
     void check() throws IOException {
-        if (disk.fileKey(FileNames.IDENTITY).isEmpty()) {
+        if (disk.fileKey(identityFile).isEmpty()) {
             return; // this disk cannot identify files
         }
         for (Map.Entry<String, Object> file : keys.entrySet()) {

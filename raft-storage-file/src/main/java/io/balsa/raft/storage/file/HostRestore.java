@@ -47,6 +47,7 @@ final class HostRestore {
                 restore(store, group.getKey(), group.getValue(), contents);
             }
             disk.rename(FileNames.RESTORING, FileNames.IDENTITY);
+            store.parts.watch().expectIdentityIn(FileNames.IDENTITY);
             disk.syncDirectory();
         }
     }

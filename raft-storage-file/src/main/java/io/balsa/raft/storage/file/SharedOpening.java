@@ -69,6 +69,7 @@ final class SharedOpening {
             IdentityFile.requireOwner(disk, host, asking);
             SharedParts parts = new SharedParts(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
             parts.watch().watch(FileNames.LOCK);
+            parts.watch().expectIdentityIn(identityFile);
             SharedOpening opening = new SharedOpening(parts);
             open.push(opening.catalog);
             open.push(opening.segments);
