@@ -10,6 +10,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Hosting.Signal;
 import java.util.Map;
@@ -86,7 +87,7 @@ final class Quiescence {
             return; // a host that cannot receive asks forever; the core refuses without timers
         }
         if (message instanceof PreVote
-                && (RemovalWatch.isInquiry(message) || !core.membership().contains(message.from()))) {
+                && (RemovalInquiry.matches(message) || !core.membership().contains(message.from()))) {
             return; // a replica that missed its removal must not wake the group
         }
         boolean current = message.term() == core.currentTerm();

@@ -7,12 +7,11 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.storage.LogPosition;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,13 +24,9 @@ import org.jspecify.annotations.Nullable;
  * thread, except where noted.
  *
  * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica that does not
- * campaign sends an inquiry instead: a pre-vote with an empty log, whose term is a nonce. Every release replies to it, and it changes
- * no state.
+ * campaign sends a {@link RemovalInquiry} instead.
  */
 public final class RemovalWatch {
-
-    /** Nonces lie above all terms, and below those of a {@link io.balsa.raft.message.LevelProbe}. */
-    private static final long FIRST_NONCE = 1L << 60;
 
     private static final int CHECK_TIMEOUTS = 3; // outlasts a follower's belief in a dead leader
     private static final int FIRST_PAUSE_TIMEOUTS = 2;
@@ -73,12 +68,6 @@ public final class RemovalWatch {
         intervalNanos = config.heartbeatInterval().toNanos();
     }
 
-    /** Whether a message is an inquiry, or the reply to one. */
-    public static boolean isInquiry(Message message) {
-        long term = message instanceof PreVoteReply reply ? reply.requestTerm() : message.term();
-        return (message instanceof PreVote || message instanceof PreVoteReply) && term / FIRST_NONCE == 1;
-    }
-
     /** Whether a peer has reported this replica's removal, and no leader has contacted it since. Called by any thread. */
     public boolean isObsolete() {
         return obsolete;
@@ -107,7 +96,7 @@ public final class RemovalWatch {
                 running.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
             }
             onReport(reply.removedAt());
-            return !retired && !isInquiry(reply);
+            return !retired && !RemovalInquiry.matches(reply);
         }
         if (message instanceof RequestVoteReply reply) {
             onReport(reply.removedAt());
@@ -141,10 +130,7 @@ public final class RemovalWatch {
             Check running = check;
             Check joined = running != null
                     ? running
-                    : new Check(
-                            FIRST_NONCE | (nowNanos & (FIRST_NONCE - 1)),
-                            nowNanos,
-                            nowNanos + CHECK_TIMEOUTS * timeoutNanos);
+                    : new Check(RemovalInquiry.nonce(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
             check = joined;
             requests.takeAll().forEach(request -> forward(joined.future, request));
         }
@@ -173,7 +159,7 @@ public final class RemovalWatch {
             pauseNanos = FIRST_PAUSE_TIMEOUTS * timeoutNanos;
             inquiryNanos = nowNanos + pauseNanos;
         } else if (nowNanos - inquiryNanos >= 0) {
-            inquire(FIRST_NONCE);
+            inquire(RemovalInquiry.nonce(0));
             inquiryNanos = nowNanos + pauseNanos;
             pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_TIMEOUTS * timeoutNanos);
         }
@@ -224,7 +210,7 @@ public final class RemovalWatch {
         SortedSet<NodeId> peers = new TreeSet<>(core.membership().members().keySet());
         core.leader().ifPresent(peers::add);
         peers.remove(core.self());
-        peers.forEach(peer -> sender.send(new PreVote(nonce, core.self(), peer, LogPosition.ZERO)));
+        peers.forEach(peer -> sender.send(RemovalInquiry.request(core.self(), peer, nonce)));
         sender.flush();
     }
 
