@@ -63,6 +63,12 @@ public enum Counter {
     JOINT_LEFT("joint left", 300),
     /** And another leader had begun with it. */
     JOINT_SURVIVED("joint survived leader change", 50),
+    /** An operator repeated a change, and it succeeded. */
+    CHANGES_REPEATED("changes repeated", 200),
+    /** An operator removed or readdressed a new voter that was still a learner. */
+    CHANGES_WITHDRAWN("changes withdrawn", 20),
+    /** An operator removed another voter while a new one was still a learner. */
+    CHANGES_PASSED("changes that passed a waiting one", 10),
     /** By a membership that was committed. */
     LEARNERS_PROMOTED("learner promoted", 100),
     /** The same. */

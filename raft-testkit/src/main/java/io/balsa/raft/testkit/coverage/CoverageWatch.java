@@ -204,6 +204,11 @@ public final class CoverageWatch {
         kinds.onRefusal(reason);
     }
 
+    /** An operator's repetition or withdrawal of a change has succeeded. */
+    public void onFollowUp(Counter kind) {
+        coverage.count(kind);
+    }
+
     /** A server has applied an entry that has a result. */
     public void onApplied(EntryRun run, long index, byte[] result) {
         sessions.onApplied(run, index, result);

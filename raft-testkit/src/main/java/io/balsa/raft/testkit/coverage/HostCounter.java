@@ -48,6 +48,12 @@ public enum HostCounter {
     DELETIONS_RESUMED("deletions finished after a crash", 50),
     /** A deleted replica came back with a new store. */
     REJOINS("replicas deleted and rejoined", 500),
+    /** A replica was deleted as soon as its removal was reported to the operator. */
+    PROMPT_DELETIONS("replicas deleted right after their removal", 50),
+    /** A replica that was down during its removal found out, and became quiescent. */
+    MISSED_REMOVALS("replicas that missed their removal", 50),
+    /** An empty replica that the group had as a member was not deleted. */
+    JOINERS_KEPT("deletions of a joining member refused", 50),
     /** The shared log made a group drop its trailing entries. */
     COMPACTIONS("compactions for the shared log", 10_000),
     /** A replica started without entries that it once had. */

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.testkit.oracle.Violation;
@@ -17,6 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ final class Inquiries {
     private final Consumer<ChangeRefusal> onRefused;
     private final List<Question> open = new ArrayList<>();
     private final List<Request> refused = new ArrayList<>();
+    private final Set<String> repeated = new TreeSet<>(); // addresses that a second request has named
     private Optional<Violation> violation = Optional.empty();
 
     /**
@@ -112,6 +115,15 @@ final class Inquiries {
                 keep(new Violation("A1", "uncaught exception while checking a reply: " + e, e));
             }
         });
+    }
+
+    /** A repetition may append what the first request was refused. */
+    void onRepeated(MembershipChange change) {
+        for (MembershipChange.Step step : change.steps()) {
+            if (step instanceof MembershipChange.Add add) {
+                repeated.add(add.member().address());
+            }
+        }
     }
 
     private void keep(Violation found) {
@@ -186,7 +198,10 @@ final class Inquiries {
     /** What was refused has left no trace. */
     void finish() {
         for (Request request : refused) {
-            if (request.tag().map(roster::hasAppended).orElse(false)) {
+            if (request.tag()
+                    .filter(tag -> !repeated.contains(tag))
+                    .map(roster::hasAppended)
+                    .orElse(false)) {
                 throw new Violation(
                         "R6",
                         "an operator asked to " + request.what() + " and was refused, but the change is in a log");

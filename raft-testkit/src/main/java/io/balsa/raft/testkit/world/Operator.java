@@ -33,6 +33,7 @@ final class Operator {
     private final Roster roster;
     private final Inquiries inquiries;
     private final Requests requests;
+    private final FollowUps followUps;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Blow> awaitingJoint = new ArrayList<>();
     private Optional<Errand> illegal = Optional.empty(); // the latest one
@@ -49,6 +50,7 @@ final class Operator {
         isGentle = plan.isGentle();
         inquiries = new Inquiries(world, roster, caretaker.counters()::onSnapshotRefused);
         requests = new Requests(servers, caretaker, plan.config());
+        followUps = new FollowUps(world, nemesis, servers, roster, inquiries, isGentle);
         caretaker.onCrash(() -> onMoment(Moment.AFTER_CRASH));
     }
 
@@ -61,6 +63,7 @@ final class Operator {
     /** Asks for nothing new; who was asked may still answer. */
     void end() {
         ended = true;
+        followUps.end();
         waiting.clear();
         awaitingJoint.clear();
     }
@@ -170,6 +173,7 @@ final class Operator {
         for (Request request : requests.draw(errand, status, chance)) {
             ask(errand, request, asked.get(), node.get());
             prepare(request);
+            request.repeatable().ifPresent(change -> followUps.plan(errand, change, asked.get()));
             if (errand.act() == Act.REPLACE && !isGentle) {
                 request.target().ifPresent(target -> leaveOneOut(errand, status, target));
             }

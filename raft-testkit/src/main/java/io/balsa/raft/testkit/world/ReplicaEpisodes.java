@@ -3,12 +3,16 @@ package io.balsa.raft.testkit.world;
 import static io.balsa.raft.testkit.world.HostCluster.PATIENCE;
 import static io.balsa.raft.testkit.world.HostCluster.TIMEOUT;
 
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** Episodes that delete and add replicas. */
 final class ReplicaEpisodes {
@@ -25,16 +29,14 @@ final class ReplicaEpisodes {
     void deleteAndRejoin() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost host = cluster.pick(group.hosts);
-        if (cluster.finish("a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
-            throw new Violation("G4", host + " deleted a replica that " + group + " counts on");
-        }
+        requireKept(group, host);
         cluster.links.degrade(0, 0, 0.5);
         group.insist(group.hosts, group::write);
         boolean removed = draws.nextBoolean();
         if (removed) {
-            group.change(members -> !members.contains(host.member.id()), admin -> admin.remove(host.number));
+            remove(group, host);
         }
-        delete(group, host);
+        delete(group, host, removed ? RaftHost::delete : RaftHost::destroy);
         if (cluster.finish(
                 "a refusal",
                 host.runtime()
@@ -58,12 +60,47 @@ final class ReplicaEpisodes {
         cluster.coverage.count(HostCounter.REJOINS);
     }
 
-    private void delete(SimulatedGroup group, SimulatedHost host) {
+    private void requireKept(SimulatedGroup group, SimulatedHost host) {
+        if (cluster.finish("a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
+            throw new Violation("G4", host + " deleted a replica that " + group + " counts on");
+        }
+    }
+
+    /** In half of the cases the host is down meanwhile, and returns with an obsolete replica. */
+    private void remove(SimulatedGroup group, SimulatedHost host) {
+        MembershipChange removal = MembershipChange.begin().remove(host.member.id());
+        boolean missed = draws.nextBoolean();
+        if (missed && draws.nextBoolean()) {
+            MembershipChange demotion = MembershipChange.begin().demote(host.member.id());
+            group.insist(group.hosts, leader -> leader.node.membership().ensure(demotion));
+            cluster.pass(TIMEOUT / 2); // a learner does not campaign, so it must ask
+        }
+        if (missed) {
+            host.crash();
+        }
+        group.insist(group.hosts, leader -> leader.node.membership().ensure(removal));
+        cluster.coverage.count(Counter.SIMPLE_CHANGES);
+        cluster.coverage.count(missed ? HostCounter.MISSED_REMOVALS : HostCounter.PROMPT_DELETIONS);
+        if (missed) {
+            cluster.pass(3 * TIMEOUT); // the leader stops sending to it
+            host.start();
+            cluster.await(
+                    "G2",
+                    "the obsolete replica on " + host + " to report its removal and quiesce",
+                    PATIENCE,
+                    () -> host.replica(group)
+                            .filter(SimulatedReplica::restsAsObsolete)
+                            .isPresent());
+        }
+    }
+
+    private void delete(
+            SimulatedGroup group, SimulatedHost host, BiFunction<RaftHost, Integer, CompletableFuture<Void>> how) {
         group.oracle.expectTombstone(host.member.id());
         while (host.runtime().groups().contains(group.id)) {
             cluster.world.tell(host, () -> "deletes " + group);
             host.faults.cutPowerAfter(draws.nextBoolean() ? (int) draws.logUniform(1, 16) : 0);
-            CompletableFuture<Void> deletion = host.runtime().destroy(group.id);
+            CompletableFuture<Void> deletion = how.apply(host.runtime(), group.id);
             cluster.await("G3", "a deletion", PATIENCE, () -> deletion.isDone() || !host.isUp());
             if (host.isUp()) {
                 deletion.join();
@@ -91,11 +128,16 @@ final class ReplicaEpisodes {
                 members -> members.contains(host.member.id()),
                 admin -> admin.addLearner(host.number, host.member.address()));
         cluster.pass(2 * TIMEOUT);
-        if (draws.nextBoolean()) {
+        boolean connected = draws.nextBoolean();
+        if (connected) {
             cluster.links.reconnect();
             cluster.pass(TIMEOUT);
         }
         join(group, host);
+        if (connected) {
+            requireKept(group, host);
+            cluster.coverage.count(HostCounter.JOINERS_KEPT);
+        }
         cluster.pass(TIMEOUT);
         cluster.links.reconnect();
         group.hosts.add(host);

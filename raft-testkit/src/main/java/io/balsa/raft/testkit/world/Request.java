@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  * @param isLegal whether it may succeed
  * @param going who is a member and would be none any more
  * @param stopsWhoGoes whether those are stopped
+ * @param repeatable the change, if the operator may repeat or withdraw it
  */
 record Request(
         String what,
@@ -33,23 +35,43 @@ record Request(
         Set<ChangeRefusal> refusals,
         boolean isLegal,
         SortedSet<NodeId> going,
-        boolean stopsWhoGoes) {
+        boolean stopsWhoGoes,
+        Optional<MembershipChange> repeatable) {
 
     /** Something that may succeed, and changes no membership. */
     static Request plain(String what, Function<RaftNode, CompletableFuture<?>> ask) {
         return new Request(
-                what, ask, Optional.empty(), false, Optional.empty(), Set.of(), true, new TreeSet<>(), false);
+                what,
+                ask,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Set.of(),
+                true,
+                new TreeSet<>(),
+                false,
+                Optional.empty());
     }
 
     /** Something that must be refused, for one of these reasons or because something else is in the way. */
     static Request illegal(String what, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> ask) {
         return new Request(
-                what, ask, Optional.empty(), false, Optional.empty(), refusals, false, new TreeSet<>(), false);
+                what,
+                ask,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                refusals,
+                false,
+                new TreeSet<>(),
+                false,
+                Optional.empty());
     }
 
     /** The same, with an address that must never appear. */
     Request tagged(String address) {
-        return new Request(what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsWhoGoes);
+        return new Request(
+                what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsWhoGoes, repeatable);
     }
 
     /** Whether this server would be no member any more. */

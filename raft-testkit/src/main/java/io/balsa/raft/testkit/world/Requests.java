@@ -132,7 +132,8 @@ final class Requests {
                 EnumSet.noneOf(ChangeRefusal.class),
                 true,
                 going,
-                chance.chance(0.4)));
+                chance.chance(0.4),
+                act == Act.SEVERAL ? Optional.empty() : Optional.of(wish.change())));
     }
 
     /** An address that nobody has used before. */

@@ -180,6 +180,11 @@ final class Roster {
         return committed.containsValue(membership);
     }
 
+    /** Whether this was committed at this index or a later one. */
+    boolean wasCommittedSince(Membership membership, long index) {
+        return committed.tailMap(index, true).containsValue(membership);
+    }
+
     /** The membership that the committed entry at an index leaves in effect. */
     Membership committedAt(long index) {
         return committed.floorEntry(index).getValue();

@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
@@ -13,6 +14,8 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
@@ -180,6 +183,10 @@ final class SimulatedReplica implements Probe {
         return quiescent && own.term() == leader.term() && own.appliedIndex() == leader.lastIndex();
     }
 
+    boolean restsAsObsolete() {
+        return quiescent && node.health().has(RaftHealth.Kind.NO_MEMBER);
+    }
+
     long count() {
         return machine.count();
     }
@@ -259,7 +266,9 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onSend(Message message) {
         sent++;
-        oracle.onSent(message);
+        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry is no campaign
+            oracle.onSent(message);
+        }
     }
 
     @Override

@@ -63,6 +63,26 @@ final class Wish {
         return this;
     }
 
+    /** Wants whatever part of a change is not made yet. */
+    Wish finish(MembershipChange earlier) {
+        for (MembershipChange.Step step : earlier.steps()) {
+            if (step instanceof MembershipChange.Add add) {
+                Member known = members.getOrDefault(add.member().id(), add.member());
+                remove(known.id()).add(known.withAddress(add.member().address()), add.asVoter());
+            } else if (step instanceof MembershipChange.Remove remove) {
+                remove(remove.id());
+            } else if (step instanceof MembershipChange.Promote promote && members.containsKey(promote.id())) {
+                promote(promote.id());
+            } else if (step instanceof MembershipChange.Demote demote && members.containsKey(demote.id())) {
+                demote(demote.id());
+            } else if (step instanceof MembershipChange.Alter alter
+                    && members.containsKey(alter.member().id())) {
+                alter(alter.member());
+            }
+        }
+        return this;
+    }
+
     /** One of the members. */
     Member member(NodeId id) {
         return Objects.requireNonNull(members.get(id));
