@@ -345,8 +345,9 @@ public interface RaftNode extends AutoCloseable {
 
         /**
          * Joins an existing cluster instead of bootstrapping one. The node stays passive until a leader adds it through
-         * {@link MembershipAdmin}, with the address it listens on. The {@link #member members} must include the current
-         * leader and exclude this node. Has no effect once the node is a member.
+         * {@link MembershipAdmin}, with the address it listens on. The {@link #member members} name existing nodes and must
+         * exclude this one. They need not include the leader, if its transport advertises its address. Has no effect once the
+         * node is a member.
          */
         public Builder join() {
             joins = true;

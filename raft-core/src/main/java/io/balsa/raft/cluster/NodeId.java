@@ -24,7 +24,7 @@ public record NodeId(long value) implements Comparable<NodeId> {
     }
 
     @Override
-    public boolean equals(Object other) { // a record's own would delay each start: ADR 37
+    public boolean equals(Object other) { // the generated method is slow to link, which delays startup
         return other instanceof NodeId that && value == that.value;
     }
 

@@ -29,7 +29,7 @@ public record NodeIdentity(String cluster, NodeId node, long storeId) {
     }
 
     @Override
-    public boolean equals(Object other) { // a record's own would delay each start: ADR 37
+    public boolean equals(Object other) { // the generated method is slow to link, which delays startup
         return other instanceof NodeIdentity that
                 && cluster.equals(that.cluster)
                 && node.equals(that.node)

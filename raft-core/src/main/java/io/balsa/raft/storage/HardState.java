@@ -21,7 +21,7 @@ public record HardState(long currentTerm, Optional<NodeId> votedFor) {
     }
 
     @Override
-    public boolean equals(Object other) { // a record's own would delay each start: ADR 37
+    public boolean equals(Object other) { // the generated method is slow to link, which delays startup
         return other instanceof HardState that && currentTerm == that.currentTerm && votedFor.equals(that.votedFor);
     }
 

@@ -27,7 +27,7 @@ public record LogPosition(long index, long term) {
     }
 
     @Override
-    public boolean equals(Object other) { // a record's own would delay each start: ADR 37
+    public boolean equals(Object other) { // the generated method is slow to link, which delays startup
         return other instanceof LogPosition that && index == that.index && term == that.term;
     }
 

@@ -4,7 +4,7 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 
 /**
- * How far a segment is zero-filled ahead of the records (ADR 73). Zeros always precede a record, so that a full disk refuses it
+ * How far a segment is zero-filled ahead of the records (ADR 35). Zeros always precede a record, so that a full disk refuses it
  * whole. Those beyond the batch reach the disk, which speeds up later syncs but writes everything twice, so they pay only while
  * batches are small. Each log writer has an instance.
  */

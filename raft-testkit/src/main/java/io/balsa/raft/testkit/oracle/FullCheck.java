@@ -38,10 +38,11 @@ final class FullCheck {
     }
 
     /**
-     * Whoever is more up-to-date than another has everything that the other knows to be committed (S10). A disk that ends
-     * with an entry of some term was filled by that term's leader, who had everything that was committed before; and what it
-     * found from earlier terms and committed itself was below its own entries. So it is enough to compare each with what is
-     * committed. What a later leader committed of an earlier term is excepted: figure 8 of the paper.
+     * Checks S10: a durable log that ends in term T holds every entry of an earlier term that was committed by term T.
+     *
+     * <p>The stronger claim, that a more up-to-date log holds everything that another server knows to be committed, is false. A
+     * leader of term 4 can commit an entry of term 2 while another server holds a conflicting entry of term 3 (figure 8 of the
+     * paper). That server's log is more up-to-date than one that ends in term 2, but it can no longer win an election.
      */
     void checkUpToDate(ServerView view) {
         StoreView store = view.store();

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /** All streams that lead to us: at most one of each kind from each peer. Safe for any number of threads. */
 final class InboundStreams {
 
-    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // by peer and kind, in words (ADR 37)
+    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // string keys need no linking
     private final long silenceNanos;
     private volatile boolean closed;
 
