@@ -82,14 +82,16 @@ public interface RaftHost extends AutoCloseable {
     CompletableFuture<Void> destroy(int group);
 
     /**
-     * Transfers this host's surplus of leaderships to hosts that are live and not draining, respecting election priorities. Call it
-     * on every host to balance a cluster.
+     * Transfers this host's surplus of leaderships to replicas that can take them, on hosts that are not draining. Only an election
+     * priority can make it widen the spread of leaders. To balance a cluster, call it on every host until no call moves a group;
+     * hosts that are called at once take turns. A group that no target took is listed as failed, even if another moved instead.
      */
     CompletableFuture<GroupResults> balanceLeaders();
 
     /**
-     * Transfers all leaderships away, and excludes this host from balancing until {@link #endDrain} or a restart. The host still
-     * replicates and votes, and may win an election if another host fails.
+     * Transfers all leaderships away, trying each group's other voters in turn; a group that none takes is listed as failed. Until
+     * {@link #endDrain} or a restart, the host is excluded from balancing and refused as a named target. It still replicates and
+     * votes, and may lead again if another host fails.
      */
     CompletableFuture<GroupResults> drain();
 

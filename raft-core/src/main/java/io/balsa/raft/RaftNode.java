@@ -150,15 +150,20 @@ public interface RaftNode extends AutoCloseable {
     }
 
     /**
-     * Transfers leadership to the most suitable voter (section 3.10), refusing proposals meanwhile. If the transfer
-     * does not finish within about an election timeout, this node remains leader.
+     * Transfers leadership to the voter with the highest priority that can take it (section 3.10). This node goes on accepting
+     * proposals while it waits, for up to an election timeout, for a voter that responds, has caught up and can serve. It refuses
+     * them only while that voter takes over. If that takes another election timeout, it tries the next voter; if there is none, it
+     * remains leader.
      *
      * @return the new leader, which may differ from the target; or a {@link NotLeaderException},
      *     {@link ChangeRefusedException} or {@link NodeStoppedException}
      */
     CompletableFuture<NodeId> transferLeadership();
 
-    /** Transfers leadership to this voter: see {@link #transferLeadership()}. */
+    /**
+     * Transfers leadership to this voter and tries no other: see {@link #transferLeadership()}. The refusal is {@code LAGS} if the
+     * voter is behind, {@code TRANSFER_TIMED_OUT} if it is silent, and {@code NO_SUCCESSOR} if it cannot lead or its host is draining.
+     */
     CompletableFuture<NodeId> transferLeadership(long id);
 
     /** Changes the cluster's membership. */

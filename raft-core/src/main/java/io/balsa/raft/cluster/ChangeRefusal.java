@@ -33,13 +33,13 @@ public enum ChangeRefusal {
     TOO_MANY_MEMBERS,
     /** The membership would not change. */
     NOTHING_TO_CHANGE,
-    /** The learner is too far behind to vote or lead. */
+    /** The server is too far behind to vote or lead. */
     LAGS,
     /** The server to be added did not catch up in time. It has stayed a learner. */
     CATCH_UP_TIMED_OUT,
     /** The server is the leader already. */
     ALREADY_LEADS,
-    /** No member can take over leadership. */
+    /** The named target cannot take over leadership, or no voter can if none was named. */
     NO_SUCCESSOR,
     /** The target did not take over in time; this server remains leader. */
     TRANSFER_TIMED_OUT,

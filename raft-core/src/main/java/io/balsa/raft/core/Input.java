@@ -37,8 +37,18 @@ public sealed interface Input {
         }
     }
 
-    /** A message came in. */
-    record Received(Message message) implements Input {
+    /**
+     * A message came in.
+     *
+     * @param readiness what its frame says about the sender; it counts only with a heartbeat reply
+     */
+    record Received(Message message, Readiness readiness) implements Input {
+
+        /** A message whose frame reports nothing against its sender. */
+        public Received(Message message) {
+            this(message, Readiness.READY);
+        }
+
         @Override
         public void dispatch(Handler handler) {
             handler.onReceived(this);

@@ -176,7 +176,7 @@ final class Leader extends Role {
     /** "If command received from client: append entry to local log, respond after entry applied" (figure 3.1). */
     @Override
     void onProposed(Input.Proposed input) {
-        if (transfer.isUnderWay() || core.disk().isFull()) {
+        if (transfer.pausesCommands() || core.disk().isFull()) {
             core.tell(new Notice.ProposalsRefused(input.batch(), 0, transfer.refusal()));
             return;
         }
@@ -422,8 +422,19 @@ final class Leader extends Role {
 
     @Override
     void onTransferRequested(Input.TransferRequested input) {
-        transfer.onRequested(input, changer.isBusy());
-        transfer.settle(false);
+        if (transfer.onRequested(input, changer.isBusy())) {
+            sendHeartbeats();
+        }
+    }
+
+    @Override
+    void onObjection(HeartbeatReply reply, Readiness readiness) {
+        transfer.candidates().onObjection(reply.from(), reply.round(), readiness);
+    }
+
+    @Override
+    void onPeerGone(NodeId peer) {
+        transfer.candidates().onGone(peer);
     }
 
     boolean isHandingOver() {

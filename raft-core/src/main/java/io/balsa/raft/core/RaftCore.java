@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
@@ -233,6 +234,11 @@ public final class RaftCore implements Input.Handler {
         return candidacy.isObsoleteBy(removedAt);
     }
 
+    /** Whether the disk has space and completes its writes in time. */
+    public boolean hasWorkingDisk() {
+        return !disk.isFull() && !disk.isSlow(nowNanos);
+    }
+
     /** Whether the timers are stopped: see {@link Input.Quiesced}. */
     public boolean isQuiescent() {
         return quiescent;
@@ -410,6 +416,9 @@ public final class RaftCore implements Input.Handler {
             become(new Follower(this, null, deadlineNanos));
         }
         message.dispatch(role);
+        if (input.readiness() != Readiness.READY && message instanceof HeartbeatReply reply) {
+            role.onObjection(reply, input.readiness());
+        }
     }
 
     // --- what the roles share ---

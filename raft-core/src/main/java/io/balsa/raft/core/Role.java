@@ -119,6 +119,9 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         core.tell(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
     }
 
+    /** The sender of this reply is not ready to lead. */
+    void onObjection(HeartbeatReply reply, Readiness readiness) {}
+
     /** What is known of followers. */
     List<PeerProgress> followerProgress() {
         return List.of();

@@ -3,25 +3,36 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.TimeoutNow;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the leadership over (section 3.10): takes no more proposals, waits until the other server has all of the log, and
- * tells it to begin an election at once. If that does not come to anything within an election timeout, goes on leading. Of a
- * leader.
+ * Transfers a leader's leadership (section 3.10), in two phases of at most an election timeout each (ADR 103).
+ *
+ * <p>During the search the leader still accepts commands. It waits for a voter that answers a new heartbeat as ready, and has the
+ * log as it was at the request. During the hand-over it refuses commands, waits until that voter has the whole log, and tells it to
+ * start an election. If that fails and the request named no target, it searches again among the other voters.
  */
 final class Transfer {
 
-    private record Going(long request, NodeId target, long deadlineNanos) {}
+    /** A preferred voter that has not answered yet is awaited for an election timeout divided by this. */
+    private static final int PATIENCE_DIVISOR = 4;
+
+    /** A successor must confirm a round after {@code round}, and have the log up to {@code index}. */
+    private record Search(long request, Optional<NodeId> named, long round, long index, long beganNanos) {}
 
     private final RaftCore core;
     private final RaftLog log;
     private final Replicator replicator;
     private final Lease lease;
-    private @Nullable Going going;
+    private final Candidates candidates;
+    private final SortedSet<NodeId> tried = new TreeSet<>(); // for the current request
+    private @Nullable Search search;
+    private @Nullable NodeId successor; // during the hand-over
+    private long deadlineNanos; // of the current phase
     private boolean asked;
     private long offers;
 
@@ -30,33 +41,43 @@ final class Transfer {
         this.log = core.log();
         this.replicator = replicator;
         this.lease = lease;
+        candidates = new Candidates(core, replicator);
+    }
+
+    Candidates candidates() {
+        return candidates;
     }
 
     boolean isUnderWay() {
-        return going != null;
+        return search != null;
     }
 
-    void onRequested(Input.TransferRequested input, boolean changing) {
+    /** A leader that has appended its own removal also pauses, so that the voters who commit it have the whole log. */
+    boolean pausesCommands() {
+        return successor != null || !log.membership().isVoter(core.self());
+    }
+
+    /** Returns whether a search has begun, which needs a round of heartbeats. */
+    boolean onRequested(Input.TransferRequested input, boolean changing) {
         Optional<ChangeRefusal> refusal = refusalOf(input, changing);
         if (refusal.isPresent()) {
             core.tell(new Notice.ChangeRefused(input.request(), refusal.get()));
-            return;
+            return false;
         }
-        NodeId target = input.target().or(this::fittest).orElseThrow();
-        going = new Going(
-                input.request(), target, core.nowNanos() + core.settings().electionTimeoutNanos());
-        asked = false;
+        tried.clear();
+        beginSearch(input.request(), input.target());
+        return true;
     }
 
     private Optional<ChangeRefusal> refusalOf(Input.TransferRequested input, boolean changing) {
-        if (going != null) {
+        if (search != null) {
             return Optional.of(ChangeRefusal.TRANSFER_IN_PROGRESS);
         }
         if (changing) {
             return Optional.of(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
         if (input.target().isEmpty()) {
-            return fittest().isPresent() ? Optional.empty() : Optional.of(ChangeRefusal.NO_SUCCESSOR);
+            return candidates.ranked().isEmpty() ? Optional.of(ChangeRefusal.NO_SUCCESSOR) : Optional.empty();
         }
         NodeId target = input.target().get();
         if (target.equals(core.self())) {
@@ -68,30 +89,54 @@ final class Transfer {
         return log.membership().voters().contains(target) ? Optional.empty() : Optional.of(ChangeRefusal.NOT_A_VOTER);
     }
 
-    /** A voter that was heard lately; of these one with the highest priority; of these the one that has most of the log. */
-    Optional<NodeId> fittest() {
-        Comparator<Progress> byFitness = Comparator.comparingInt(
-                        (Progress follower) -> log.membership().priorityOf(follower.id()))
-                .thenComparingLong(Progress::matchIndex)
-                .thenComparing(Progress::id, Comparator.reverseOrder());
-        return replicator.followers().stream()
-                .filter(this::isFit)
-                .max(byFitness)
-                .map(Progress::id);
+    private void beginSearch(long request, Optional<NodeId> named) {
+        search = new Search(request, named, core.heartbeatRound(), log.lastIndex(), core.nowNanos());
+        successor = null;
+        deadlineNanos = core.nowNanos() + core.settings().electionTimeoutNanos();
     }
 
-    private boolean isFit(Progress follower) {
-        return log.membership().voters().contains(follower.id())
-                && !follower.isForgetful()
-                && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos();
-    }
-
-    /** Asks the target as soon as it has everything, and again with each heartbeat, because a message may be lost. */
+    /** Asks the successor as soon as it has everything, and again with each heartbeat, because a message may be lost. */
     void settle(boolean heartbeat) {
-        if (going != null && (!asked || heartbeat) && replicator.matchIndex(going.target) == log.lastIndex()) {
-            ask(going.target);
+        if (search != null && successor != null && candidates.readiness(successor) == Readiness.UNABLE) {
+            failHandOver(search, ChangeRefusal.NO_SUCCESSOR);
+        }
+        if (search != null && successor == null) {
+            find(search).ifPresent(this::beginHandOver);
+        }
+        if (successor != null && (!asked || heartbeat) && replicator.matchIndex(successor) == log.lastIndex()) {
+            ask(successor);
             asked = true;
         }
+    }
+
+    private Optional<NodeId> find(Search current) {
+        if (current.named.isPresent()) {
+            return current.named.filter(id -> qualifies(id, current) && candidates.readiness(id) == Readiness.READY);
+        }
+        List<NodeId> untried = untried();
+        boolean patient =
+                core.nowNanos() - current.beganNanos < core.settings().electionTimeoutNanos() / PATIENCE_DIVISOR;
+        return untried.stream()
+                .filter(id -> qualifies(id, current))
+                .findFirst()
+                .filter(id -> !patient || candidates.preference().compare(id, untried.get(0)) == 0);
+    }
+
+    private List<NodeId> untried() {
+        return candidates.ranked().stream().filter(id -> !tried.contains(id)).toList();
+    }
+
+    private boolean qualifies(NodeId id, Search current) {
+        return replicator.confirmedRound(id) > current.round
+                && replicator.matchIndex(id) >= current.index
+                && candidates.readiness(id).canServe();
+    }
+
+    private void beginHandOver(NodeId id) {
+        successor = id;
+        tried.add(id);
+        asked = false;
+        deadlineNanos = core.nowNanos() + core.settings().electionTimeoutNanos();
     }
 
     private void ask(NodeId target) {
@@ -100,34 +145,67 @@ final class Transfer {
     }
 
     void onTimePassed() {
-        if (going != null && core.nowNanos() - going.deadlineNanos >= 0) {
-            core.tell(new Notice.ChangeRefused(going.request, ChangeRefusal.TRANSFER_TIMED_OUT));
-            going = null;
+        if (search == null || core.nowNanos() - deadlineNanos < 0) {
+            return;
+        }
+        if (successor != null) {
+            failHandOver(search, ChangeRefusal.TRANSFER_TIMED_OUT);
+        } else {
+            refuse(search, whyNotFound(search));
         }
     }
 
-    /** When it is to be looked at again, if that is before {@code deadlineNanos}. */
-    long earlierDeadline(long deadlineNanos) {
-        return going != null && going.deadlineNanos - deadlineNanos < 0 ? going.deadlineNanos : deadlineNanos;
+    private void failHandOver(Search failed, ChangeRefusal reason) {
+        if (failed.named.isEmpty() && !untried().isEmpty()) {
+            beginSearch(failed.request, failed.named);
+        } else {
+            refuse(failed, reason);
+        }
+    }
+
+    private ChangeRefusal whyNotFound(Search failed) {
+        if (failed.named.isEmpty()) {
+            return ChangeRefusal.NO_SUCCESSOR;
+        }
+        NodeId target = failed.named.get();
+        return switch (candidates.readiness(target)) {
+            case DRAINING, UNABLE -> ChangeRefusal.NO_SUCCESSOR;
+            case BEHIND -> ChangeRefusal.LAGS;
+            case READY ->
+                replicator.confirmedRound(target) > failed.round
+                        ? ChangeRefusal.LAGS
+                        : ChangeRefusal.TRANSFER_TIMED_OUT;
+        };
+    }
+
+    private void refuse(Search failed, ChangeRefusal reason) {
+        core.tell(new Notice.ChangeRefused(failed.request, reason));
+        search = null;
+        successor = null;
+    }
+
+    /** When it is to be looked at again, if that is before {@code otherNanos}. */
+    long earlierDeadline(long otherNanos) {
+        return search != null && deadlineNanos - otherNanos < 0 ? deadlineNanos : otherNanos;
     }
 
     Notice.Refusal refusal() {
-        return isUnderWay() ? Notice.Refusal.TRANSFER_IN_PROGRESS : Notice.Refusal.DISK_FULL;
+        return pausesCommands() ? Notice.Refusal.TRANSFER_IN_PROGRESS : Notice.Refusal.DISK_FULL;
     }
 
     /**
-     * A leader whose disk is full takes no commands, so anybody else who has all of the log may lead as soon as it likes; whose
-     * disk is full too, will not. They are asked in turn, because it is not known whose that is. If nobody can do better, this
-     * server goes on to lead, and reads are served.
+     * A leader whose disk is full takes no commands, so any voter that has the whole log and can serve may take over. The readiest
+     * ones are asked in turn, because an older release does not report its own full disk. If there is none, this node goes on
+     * serving reads.
      */
     void offer() {
         if (!core.disk().isFull() || isUnderWay()) {
             return;
         }
-        List<NodeId> heirs = replicator.followers().stream()
-                .filter(this::isFit)
-                .map(Progress::id)
-                .filter(heir -> replicator.matchIndex(heir) == log.lastIndex())
+        List<NodeId> complete = withWholeLog();
+        List<NodeId> heirs = complete.stream()
+                .filter(id -> candidates.readiness(id).canServe())
+                .filter(id -> candidates.readiness(id) == candidates.readiness(complete.get(0)))
                 .sorted()
                 .toList();
         if (!heirs.isEmpty()) {
@@ -135,16 +213,23 @@ final class Transfer {
         }
     }
 
-    /** This server has no vote any more, so it steps down, and somebody else may as well lead at once. */
+    /** This node has lost its vote and steps down in any case, so even a voter that is not ready is better than none. */
     void bequeath() {
-        fittest().filter(heir -> replicator.matchIndex(heir) == log.lastIndex()).ifPresent(this::ask);
+        withWholeLog().stream().findFirst().ifPresent(this::ask);
     }
 
-    /** This server leads no more: whoever waits is told as soon as it is known who does. */
+    private List<NodeId> withWholeLog() {
+        return candidates.ranked().stream()
+                .filter(id -> replicator.matchIndex(id) == log.lastIndex())
+                .toList();
+    }
+
+    /** This node no longer leads. The request is answered as soon as the next leader is known. */
     void end() {
-        if (going != null) {
-            core.successors().add(going.request);
-            going = null;
+        if (search != null) {
+            core.successors().add(search.request);
+            search = null;
+            successor = null;
         }
     }
 }

@@ -47,6 +47,7 @@ import io.balsa.raft.runtime.consensus.LeaderWatch;
 import io.balsa.raft.runtime.consensus.MemberPublisher;
 import io.balsa.raft.runtime.consensus.NodeMessageRouter;
 import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ReadinessCheck;
 import io.balsa.raft.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.runtime.consensus.RemovalWatch;
 import io.balsa.raft.runtime.consensus.Requests;
@@ -206,6 +207,7 @@ public final class RunningNode implements Transport.Receiver {
         leaders = new LeaderWatch(status::read, apply, completer);
         divergence = divergenceWatch(core, sender);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
+        gate.announce(new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams, config)::sample);
         features = new FeatureCoordinator(core, group, gate, peers, apply, completer, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());

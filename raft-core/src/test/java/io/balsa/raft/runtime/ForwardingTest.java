@@ -22,6 +22,7 @@ import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.message.ForwardedResult;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.storage.EntryKind;
 import java.nio.charset.StandardCharsets;
@@ -376,7 +377,7 @@ class ForwardingTest {
     @Test
     @DisplayName("is refused with a reason while the leadership is being handed over")
     void transfer() {
-        cluster.loses = message -> !(message instanceof ForwardedProposal || message instanceof ForwardedFailure);
+        cluster.loses = TimeoutNow.class::isInstance;
         var unused = cluster.server(leader).node.transferLeadership(follower);
         cluster.settle();
 

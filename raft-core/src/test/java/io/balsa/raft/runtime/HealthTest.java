@@ -41,6 +41,7 @@ class HealthTest {
     private final RaftNode node = stepped.node;
     private final List<RaftEvent> events = new CopyOnWriteArrayList<>();
     private final List<RaftHealth> seen = new ArrayList<>();
+    private final List<NodeId> asked = new ArrayList<>();
     private List<NodeId> responsive = List.of(TWO);
 
     @AfterEach
@@ -52,8 +53,12 @@ class HealthTest {
     private void block(int seconds) {
         for (int i = 0; i < 10 * seconds; i++) {
             stepped.pause(Duration.ofMillis(100));
-            for (NodeId peer : responsive) {
-                stepped.transport.receive(new HeartbeatReply(stepped.status().term(), peer, ONE, 1));
+            for (Message message : stepped.transport.takeSent()) {
+                if (message instanceof Heartbeat beat && responsive.contains(beat.to())) {
+                    stepped.transport.receive(new HeartbeatReply(beat.term(), beat.to(), ONE, beat.round()));
+                } else if (message instanceof TimeoutNow) {
+                    asked.add(message.to());
+                }
             }
             stepped.agents.step("consensus");
         }
@@ -101,11 +106,9 @@ class HealthTest {
     }
 
     private List<NodeId> transferTargets() {
-        return stepped.transport.takeSent().stream()
-                .filter(TimeoutNow.class::isInstance)
-                .map(Message::to)
-                .distinct()
-                .toList();
+        List<NodeId> targets = asked.stream().distinct().toList();
+        asked.clear();
+        return targets;
     }
 
     private void assertResigned() {

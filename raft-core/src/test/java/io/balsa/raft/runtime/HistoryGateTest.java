@@ -11,6 +11,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -83,7 +84,7 @@ final class HistoryGateTest {
     }
 
     private void receive(History history, Message message) {
-        Stamp stamp = new Stamp(history, true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0);
+        Stamp stamp = new Stamp(history, true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         Frame frame =
                 new Frame(Sender.GROUP, Lane.URGENT, Sender.prepend(stamp.encode(), MessageCodec.encode(message)));
         node.transport.receive(message.from(), Sender.GROUP, frame.joined());

@@ -27,6 +27,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -189,6 +190,7 @@ class MembershipAdminTest {
         leader();
         CompletableFuture<NodeId> transfer = node.node.transferLeadership(2);
         node.agents.runAll();
+        node.receive(new HeartbeatReply(node.status().term(), TWO, ONE, 2));
         assertThat(node.trace).contains("send TimeoutNow to 2");
 
         node.receive(new Heartbeat(node.status().term() + 1, TWO, ONE, 0, 1));

@@ -69,6 +69,13 @@ final class Operator {
                 Setup.ELECTION_TIMEOUT));
     }
 
+    /** These followers answer the latest heartbeat, as a transfer requires of its target. */
+    static void answer(TestServer leader, long... followers) {
+        for (long follower : followers) {
+            heard(leader, follower, leader.core().heartbeatRound(), 0);
+        }
+    }
+
     /** The next heartbeats leave. Returns their round; all messages until then are forgotten. */
     static long nextRound(TestServer leader) {
         leader.takeSent();

@@ -204,6 +204,7 @@ class RepeatedChangeTest {
             waitsForLearner(ADD);
 
             Operator.transfer(leader, 2);
+            Operator.answer(leader, 2);
             assertThat(leader.takeSent(TimeoutNow.class)).hasSize(1);
             isDeposed();
 

@@ -6,6 +6,7 @@ import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.core.Setup.run;
+import static io.balsa.raft.thesis.Operator.answer;
 import static io.balsa.raft.thesis.Operator.heard;
 import static io.balsa.raft.thesis.Operator.member;
 import static io.balsa.raft.thesis.Operator.notices;
@@ -59,11 +60,12 @@ class Section3_10_TransferTest {
     // --- the leader ---
 
     @Test
-    @DisplayName("the leader asks a server whose log is as long as its own at once")
+    @DisplayName("the leader asks a server whose log is as long as its own as soon as it answers")
     void asksAtOnce() {
         TestServer leader = leader();
 
         transfer(leader, 2);
+        answer(leader, 2);
 
         assertThat(asked(leader)).containsExactly(new TimeoutNow(2, ONE, TWO));
     }
@@ -75,6 +77,7 @@ class Section3_10_TransferTest {
         propose(leader, "x");
 
         transfer(leader, 2);
+        answer(leader, 2);
         assertThat(asked(leader)).isEmpty();
         acknowledge(leader, 2, leader.core().lastIndex());
 
@@ -87,6 +90,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         long last = leader.core().lastIndex();
         transfer(leader, 2);
+        answer(leader, 2);
         leader.takeNotices();
 
         propose(leader, "x");
@@ -102,6 +106,7 @@ class Section3_10_TransferTest {
     void asksAgain() {
         TestServer leader = leader();
         transfer(leader, 2);
+        answer(leader, 2);
         leader.takeSent();
 
         leader.waits(HEARTBEAT);
@@ -114,6 +119,7 @@ class Section3_10_TransferTest {
     void givesUp() {
         TestServer leader = leader();
         transfer(leader, 2);
+        answer(leader, 2);
         leader.waits(ELECTION_TIMEOUT / 2);
         heard(leader, 3, 1, 0);
         leader.waits(ELECTION_TIMEOUT / 2);
@@ -132,6 +138,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         long due = leader.nowNanos() + ELECTION_TIMEOUT;
         transfer(leader, 2);
+        answer(leader, 2);
 
         for (int i = 0; i < 20 && leader.core().role() == RaftRole.LEADER; i++) {
             heard(leader, 3, 1, 0);
@@ -150,6 +157,7 @@ class Section3_10_TransferTest {
     void isDone() {
         TestServer leader = leader();
         transfer(leader, 2);
+        answer(leader, 2);
         leader.receives(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
         assertThat(notices(leader, Notice.TransferDone.class)).isEmpty();
 
@@ -164,6 +172,7 @@ class Section3_10_TransferTest {
     void hasFailed() {
         TestServer leader = leader();
         transfer(leader, 2);
+        answer(leader, 2);
         leader.receives(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
         leader.takeNotices();
 
@@ -186,6 +195,7 @@ class Section3_10_TransferTest {
         acknowledge(leader, 4, leader.core().lastIndex());
 
         transferToAnybody(leader);
+        answer(leader, 2, 3, 4);
 
         assertThat(asked(leader)).extracting(TimeoutNow::to).containsExactly(NodeId.of(4));
     }
@@ -203,6 +213,7 @@ class Section3_10_TransferTest {
         leader.takeSent();
 
         transferToAnybody(leader);
+        answer(leader, 4, 3);
 
         assertThat(asked(leader)).extracting(TimeoutNow::to).containsExactly(THREE);
     }

@@ -145,7 +145,7 @@ class Section6_4_1_LeaseTest {
     void endsWithATransfer() {
         TestServer leader = leader(Setup.cluster(3));
         transfer(leader, 2);
-        heard(leader, 2, 2, 0);
+        Operator.answer(leader, 2);
         assertThat(readsAtOnce(leader)).isFalse();
         for (int i = 0; i < 20; i++) {
             leader.waits(HEARTBEAT);

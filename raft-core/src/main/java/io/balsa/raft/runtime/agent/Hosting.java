@@ -90,6 +90,9 @@ public interface Hosting {
     /** Whether so many replicas are awake that their heartbeats would take much of a core. */
     boolean isCrowded();
 
+    /** Whether the host is giving its leaderships away. */
+    boolean isDraining();
+
     /** Reports that the replica is quiescent together with these peers, or awake if empty. */
     void onQuiescence(Optional<Set<NodeId>> peers);
 

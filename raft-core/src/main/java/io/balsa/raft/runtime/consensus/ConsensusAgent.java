@@ -304,7 +304,7 @@ public final class ConsensusAgent extends AbstractAgent {
                 router.receive(message);
             } else if (features.gate().bootstrap().admits(arrived.message)) {
                 catchUp.onMessage(arrived.message);
-                step(new Input.Received(arrived.message));
+                step(new Input.Received(arrived.message, arrived.stamp.readiness()));
             }
         }
         List<Message> votes = features.gate().bootstrap().takeVotes();

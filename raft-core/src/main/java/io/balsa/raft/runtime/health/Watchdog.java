@@ -117,7 +117,7 @@ public final class Watchdog {
         restoreIsSlow = nowNanos - restoreSeenNanos >= thresholdNanos;
     }
 
-    /** On later attempts responsive voters take turns, because the leader cannot see which are stalled too. */
+    /** On later attempts responsive voters take turns, because an older release does not report that it is stalled too. */
     private Optional<NodeId> successor(RaftCore core) {
         List<NodeId> voters = core.followers().stream()
                 .filter(peer ->
@@ -138,7 +138,8 @@ public final class Watchdog {
         return apply.stalled || restoreIsSlow;
     }
 
-    boolean isRestoring() {
+    /** Whether a restore runs or waits for a thread. */
+    public boolean isRestoring() {
         return restoring.getAsBoolean();
     }
 

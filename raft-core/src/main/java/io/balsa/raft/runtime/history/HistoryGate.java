@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.LevelProbe;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,13 +55,15 @@ public final class HistoryGate {
     private record Finding(RaftHealth.Problem problem, long nanos) {}
 
     /** What senders on other threads need from the log. */
-    private record View(GroupState latest, Levels committed, boolean established, boolean alwaysStamp) {
+    private record View(
+            GroupState latest, Levels committed, boolean established, boolean alwaysStamp, Readiness readiness) {
         @SuppressWarnings("ReferenceEquality") // an unchanged state is the same object
         boolean isSameAs(View other) {
             return latest == other.latest
                     && committed == other.committed
                     && established == other.established
-                    && alwaysStamp == other.alwaysStamp;
+                    && alwaysStamp == other.alwaysStamp
+                    && readiness == other.readiness;
         }
     }
 
@@ -91,6 +95,7 @@ public final class HistoryGate {
     private final long timeoutNanos;
     private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
     private volatile View view;
+    private Supplier<Readiness> readiness = () -> Readiness.READY;
     private long nextRoundNanos;
 
     public HistoryGate(
@@ -112,6 +117,11 @@ public final class HistoryGate {
         return bootstrap;
     }
 
+    /** Sets the source of the readiness that stamps report. It is asked for each Ready. */
+    public void announce(Supplier<Readiness> own) {
+        readiness = own;
+    }
+
     /** Must run before the Ready's messages are sent. */
     public void onReady(Ready ready) {
         log.onReady(ready, core);
@@ -123,7 +133,8 @@ public final class HistoryGate {
 
     private View currentView() {
         GroupState binding = core.role() == RaftRole.LEADER ? log.latest() : log.committed();
-        return new View(log.latest(), log.committed().levels(), log.isEstablished(), binding.isStrict());
+        return new View(
+                log.latest(), log.committed().levels(), log.isEstablished(), binding.isStrict(), readiness.get());
     }
 
     /** The stamp to put ahead of a message, unless the peer may be unable to decode it. */
@@ -153,7 +164,8 @@ public final class HistoryGate {
 
     private Stamp stamp(View now, NodeId peer) {
         long enrolled = now.latest.enrolled().getOrDefault(peer, 0L);
-        return new Stamp(now.latest.history(), now.established, now.committed, supported, storeId, enrolled);
+        return new Stamp(
+                now.latest.history(), now.established, now.committed, supported, storeId, enrolled, now.readiness);
     }
 
     /** Whether the verdict on this sender may depend on entries that no Ready has reported yet. */

@@ -2,12 +2,14 @@ package io.balsa.raft.runtime.history;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * What a frame says about its sender, ahead of the message. Later releases may append fields, which this one ignores.
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
  * @param levels the levels that the sender knows to be committed
  * @param storeId the sender's store
  * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if it is not listed
+ * @param readiness whether the sender could lead; a last byte that is left out if it is ready
  */
 public record Stamp(
         History history,
@@ -24,10 +27,16 @@ public record Stamp(
         Levels levels,
         SupportedLevels supported,
         long storeId,
-        long enrolledStore) {
+        long enrolledStore,
+        Readiness readiness) {
+
+    /** By their code on the wire. */
+    private static final List<Readiness> READINESS =
+            List.of(Readiness.READY, Readiness.DRAINING, Readiness.BEHIND, Readiness.UNABLE);
 
     /** Stands for the sender of a frame without a stamp. */
-    static final Stamp ABSENT = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.BASELINE, 0, 0);
+    static final Stamp ABSENT =
+            new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.BASELINE, 0, 0, Readiness.READY);
 
     @SuppressWarnings("ReferenceEquality") // a real stamp may have the same fields
     boolean isAbsent() {
@@ -39,13 +48,15 @@ public record Stamp(
     }
 
     public ByteBuffer encode() {
-        int length = history.sizeBytes() + 1 + 5 * Integer.BYTES + 2 * Long.BYTES;
+        boolean ready = readiness == Readiness.READY;
+        int length = history.sizeBytes() + 1 + 5 * Integer.BYTES + 2 * Long.BYTES + (ready ? 0 : 1);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
         history.writeTo(out);
         out.put((byte) (established ? 1 : 0)).putInt(levels.library()).putInt(levels.application());
         out.putInt(supported.maxLibrary()).putInt(supported.minApplication()).putInt(supported.maxApplication());
-        return out.putLong(storeId).putLong(enrolledStore).flip();
+        out.putLong(storeId).putLong(enrolledStore);
+        return (ready ? out : out.put((byte) READINESS.indexOf(readiness))).flip();
     }
 
     /**
@@ -66,9 +77,16 @@ public record Stamp(
                     new Levels(in.getInt(), in.getInt()),
                     new SupportedLevels(in.getInt(), in.getInt(), in.getInt()),
                     in.getLong(),
-                    in.getLong());
+                    in.getLong(),
+                    readReadiness(in));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedMessageException("invalid history stamp of " + size + " bytes", e);
         }
+    }
+
+    /** An unknown code is ignored, like any later field. */
+    private static Readiness readReadiness(ByteBuffer in) {
+        int code = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
+        return code < READINESS.size() ? READINESS.get(code) : Readiness.READY;
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs one asynchronous step for each of many groups, a few at a time. */
 final class BulkOperation {
 
-    private static final int MAX_RUNNING = 32;
+    static final int MAX_RUNNING = 32;
 
     private final NavigableMap<Integer, Supplier<CompletableFuture<?>>> waiting;
     private final CompletableFuture<GroupResults> results = new CompletableFuture<>();

@@ -26,6 +26,7 @@ final class Bundler {
     static final byte FRAME = 1;
     static final byte SIGNAL = 2;
     static final byte BEAT = 3;
+    static final byte SURVEY = 4;
 
     private static final int HEADER_BYTES = 9;
     private static final int MAX_BUNDLE_BYTES = 64 << 10;

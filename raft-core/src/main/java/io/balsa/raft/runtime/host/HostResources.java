@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Seams;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What the groups of a host share. */
 record HostResources(
@@ -11,7 +12,8 @@ record HostResources(
         Multiplexer network,
         Hosting.Budgets budgets,
         ElectionTurns elections,
-        TransferSlots transfers) {
+        TransferSlots transfers,
+        AtomicBoolean draining) {
 
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
@@ -24,6 +26,7 @@ record HostResources(
                 new Multiplexer(parts, seams, bundler, workers.consensus),
                 Hosting.Budgets.of(parts.config()),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
-                new TransferSlots(parts.limits().transfersPerPeer(), timeoutNanos * 3 / 4, seams.clock()));
+                new TransferSlots(parts.limits().transfersPerPeer(), timeoutNanos * 3 / 4, seams.clock()),
+                new AtomicBoolean());
     }
 }

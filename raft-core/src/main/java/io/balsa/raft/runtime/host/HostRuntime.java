@@ -56,6 +56,7 @@ public final class HostRuntime implements RaftHost {
     private final HostResources shared;
     private final GroupRegistry groups;
     private final StorageUpkeep upkeep;
+    private final LeaderBalancer balancer;
     private final AgentGroup workers;
     private final AgentGroup control;
     private final LongAdder applied = new LongAdder();
@@ -63,7 +64,6 @@ public final class HostRuntime implements RaftHost {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Object lifecycle = new Object();
     private volatile NodeIdentity identity;
-    private volatile boolean draining;
     private boolean started;
     private boolean closed;
 
@@ -79,6 +79,7 @@ public final class HostRuntime implements RaftHost {
         }));
         groups = new GroupRegistry(shared);
         upkeep = new StorageUpkeep(shared, groups, this::onFailure);
+        balancer = new LeaderBalancer(shared, groups);
         workers = new AgentGroup(seams.clock(), shared.workers().agents());
         control = new AgentGroup(seams.clock(), List.of(new PeriodicAgent("beat", seams.clock(), this::beat), groups));
     }
@@ -126,10 +127,11 @@ public final class HostRuntime implements RaftHost {
         shared.network()
                 .beat(new Liveness.Condition(
                         working && failure.get() == null,
-                        draining,
+                        shared.draining().get(),
                         shared.workers().isOverloaded()));
         shared.elections().tick();
         shared.transfers().tick();
+        balancer.tick();
         return parts.config().electionTimeout().toNanos() / BEATS_PER_TIMEOUT;
     }
 
@@ -148,6 +150,7 @@ public final class HostRuntime implements RaftHost {
 
     private void stopAfter(Throwable cause) {
         groups.refuse(new NodeStoppedException("the host has stopped after a failure: " + cause, cause));
+        balancer.failIfStopped();
         upkeep.stop();
         for (HostedGroup group : groups.opened()) {
             group.halt(Optional.of(cause));
@@ -204,6 +207,7 @@ public final class HostRuntime implements RaftHost {
             groups.refuse(new NodeStoppedException("the host is closed"));
         }
         List<AbstractAgent> late = new ArrayList<>(control.stopInOrder(deadline - clock.nanoTime()));
+        balancer.failIfStopped();
         upkeep.stop();
         groups.opened().forEach(group -> group.halt(Optional.empty()));
         late.addAll(workers.stopInOrder(deadline - clock.nanoTime()));
@@ -298,35 +302,20 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public CompletableFuture<GroupResults> balanceLeaders() {
-        SortedMap<Integer, RaftStatus> statuses = statuses();
-        Map<Integer, Supplier<CompletableFuture<?>>> steps = new TreeMap<>();
-        LeaderPlan.moves(
-                        parts.self(),
-                        statuses,
-                        id -> id.equals(parts.self())
-                                ? !draining
-                                : shared.network().liveness.acceptsLeadership(id))
-                .forEach((id, target) -> steps.put(id, () -> group(id).transferLeadership(target.value())));
-        statuses.forEach((id, status) -> {
-            if (draining && status.isLeader()) {
-                steps.putIfAbsent(
-                        id,
-                        () -> CompletableFuture.failedFuture(
-                                new IllegalStateException("no other voter is live and not draining")));
-            }
-        });
-        return run(steps);
+        return groups.refusal()
+                .map(CompletableFuture::<GroupResults>failedFuture)
+                .orElseGet(balancer::balance);
     }
 
     @Override
     public CompletableFuture<GroupResults> drain() {
-        draining = true;
+        shared.draining().set(true);
         return balanceLeaders();
     }
 
     @Override
     public void endDrain() {
-        draining = false;
+        shared.draining().set(false);
     }
 
     @Override
@@ -395,7 +384,7 @@ public final class HostRuntime implements RaftHost {
                 shared.elections().waiting(),
                 applied.sum(),
                 shared.budgets().pending().used(),
-                draining);
+                shared.draining().get());
     }
 
     @Override

@@ -231,6 +231,11 @@ final class HostedGroup implements Hosting {
         return host.workers().isCrowded();
     }
 
+    @Override
+    public boolean isDraining() {
+        return host.draining().get();
+    }
+
     private void countAwake(boolean now) {
         if (awake.compareAndSet(!now, now)) {
             host.workers().awakeReplicas.addAndGet(now ? 1 : -1);

@@ -34,6 +34,7 @@ final class Liveness {
     private static final int DRAINING = 1;
     private static final int NEEDS_LINK = 2;
     private static final int OVERLOADED = 4;
+    private static final int ANSWERS_SURVEYS = 8;
     private static final List<Signal.Kind> KINDS =
             List.of(Signal.Kind.QUIESCE, Signal.Kind.ACKNOWLEDGE, Signal.Kind.WAKE, Signal.Kind.ABSENT);
 
@@ -51,6 +52,7 @@ final class Liveness {
         private boolean live;
         private boolean draining;
         private boolean overloaded;
+        private boolean answersSurveys;
     }
 
     private final Clock clock;
@@ -78,7 +80,7 @@ final class Liveness {
     record Condition(boolean working, boolean draining, boolean overloaded) {
 
         private int flags() {
-            return (draining ? DRAINING : 0) | (overloaded ? OVERLOADED : 0);
+            return ANSWERS_SURVEYS | (draining ? DRAINING : 0) | (overloaded ? OVERLOADED : 0);
         }
     }
 
@@ -149,6 +151,7 @@ final class Liveness {
         byte flags = beat.get();
         link.draining = (flags & DRAINING) != 0;
         link.overloaded = (flags & OVERLOADED) != 0;
+        link.answersSurveys = (flags & ANSWERS_SURVEYS) != 0;
         peerOverloaded |= link.overloaded && link.live;
         for (int later = beat.remaining() / Integer.BYTES - 1; later >= 0; later--) {
             GroupTransport group = routes.get(beat.getInt());
@@ -251,6 +254,13 @@ final class Liveness {
 
     synchronized boolean acceptsLeadership(NodeId peer) {
         return isLive(peer) && !link(peer).draining;
+    }
+
+    /** The live peers whose release answers a {@link LoadSurvey}. */
+    synchronized List<NodeId> surveyablePeers() {
+        return links.keySet().stream()
+                .filter(peer -> link(peer).live && link(peer).answersSurveys)
+                .toList();
     }
 
     synchronized long silentNanos(NodeId peer) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /** Shares one transport between a host's groups. A frame never creates a group. Thread-safe. */
 final class Multiplexer implements Transport.Receiver {
@@ -23,6 +24,7 @@ final class Multiplexer implements Transport.Receiver {
     private final AgentPool consensus;
     private final DroppedFrameLog dropped;
     private final SilentHostLog silentHosts;
+    private volatile BiConsumer<NodeId, ByteBuffer> surveys = (from, record) -> {};
 
     Multiplexer(HostParts parts, Seams seams, Bundler bundler, AgentPool consensus) {
         this.bundler = bundler;
@@ -38,6 +40,10 @@ final class Multiplexer implements Transport.Receiver {
         clients = new ClientDirectory(parts.self(), transport, directory::peers);
         silentHosts = new SilentHostLog(parts);
         dropped = new DroppedFrameLog(parts.self(), seams.clock());
+    }
+
+    void onSurveyRecord(BiConsumer<NodeId, ByteBuffer> handler) {
+        surveys = handler;
     }
 
     void connect(int group, GroupTransport route) {
@@ -74,6 +80,7 @@ final class Multiplexer implements Transport.Receiver {
                     case Bundler.FRAME -> route(from, id, body);
                     case Bundler.SIGNAL -> liveness.onSignal(from, id, body);
                     case Bundler.BEAT -> liveness.onBeat(from, body);
+                    case Bundler.SURVEY -> surveys.accept(from, body);
                     default -> {} // from a later release
                 }
             });

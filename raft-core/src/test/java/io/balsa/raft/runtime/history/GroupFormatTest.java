@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
@@ -58,7 +59,7 @@ final class GroupFormatTest {
 
     @Test
     void theStampKeepsItsBytesAndToleratesLaterFields() {
-        Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11);
+        Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY);
         String body = HISTORY_HEX + "01" + "0000000200000003" + "000000020000000100000004"
                 + "000000000000000a000000000000000b";
 
@@ -66,6 +67,18 @@ final class GroupFormatTest {
         assertThat(Stamp.of(bytes("5348" + body + "ff"))).isEqualTo(stamp);
         assertThatThrownBy(() -> Stamp.of(bytes("5348" + body))).isInstanceOf(MalformedMessageException.class);
         assertThatThrownBy(() -> Stamp.of(bytes("5301" + body))).isInstanceOf(MalformedMessageException.class);
+    }
+
+    @Test
+    void theStampOfAReplicaThatIsNotReadyEndsWithTheReason() {
+        Map.of(Readiness.DRAINING, 1, Readiness.BEHIND, 2, Readiness.UNABLE, 3).forEach((readiness, code) -> {
+            Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, readiness);
+
+            assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                    .startsWith("5348")
+                    .endsWith("0b0" + code);
+            assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+        });
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.runtime.GatedDatabase;
 import java.time.Duration;
 import java.util.List;
@@ -115,22 +114,22 @@ final class HostSnapshotsTest {
         cluster.store(LARGE, LARGE);
         AtomicBoolean gated = new AtomicBoolean();
         RaftHost host = cluster.start(1, group -> cluster.gated(gated.get() ? "restore" : ""));
-        RaftNode other = cluster.start(2, group -> cluster.gated(""))
-                .join(1, THREE.subList(0, 1))
-                .join();
+        RaftHost other = cluster.start(2, group -> cluster.gated(""));
+        other.join(1, THREE.subList(0, 1)).join();
         hosts.leader(1).membership().addVoter(2, "host2").join();
+        hosts.leader(1).membership().setPriority(1, 1).join();
         gated.set(true);
         host.restart(0).join();
         cluster.awaitCall(0, "restore");
-        host.restart(1).join();
 
-        eventually(() -> assertThat(hosts.leaderId(1) == 1
-                        || other.transferLeadership(1)
-                                .handle((id, failure) -> failure == null)
-                                .join())
-                .isTrue());
+        eventually(
+                () -> { // only an election gives leadership to a replica that is restoring
+                    other.restart(1).join();
+                    host.restart(1).join();
+                    assertThat(hosts.leaderId(1)).isEqualTo(1);
+                });
 
-        eventually(() -> assertThat(other.status().isLeader()).isTrue());
+        eventually(() -> assertThat(other.group(1).status().isLeader()).isTrue());
         assertThat(cluster.calls(1)).isEmpty();
     }
 }

@@ -31,7 +31,7 @@ final class Fitness {
     private boolean isRemoved;
     private boolean isWhole; // has all that its disk had, or a leader's word that it was not needed
     private boolean isFull;
-    private long handedOverNanos; // when it was asked last to hand over
+    private long handedOverNanos; // when a transfer was last under way
     private boolean handsOver;
 
     Fitness(ServerView view, Limits limits) {
@@ -56,6 +56,7 @@ final class Fitness {
     void onStep(RaftCore core, Input input) {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
+            handedOverNanos = view.transfers.isUnderWay() ? nowNanos : handedOverNanos;
         } else if (input instanceof Input.Persisted persisted) {
             while (!unfinished.isEmpty() && unfinished.peek().number <= persisted.number()) {
                 unfinished.remove();

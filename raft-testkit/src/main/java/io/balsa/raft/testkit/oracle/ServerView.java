@@ -97,7 +97,8 @@ final class ServerView {
         log = new LogMirror(canon, known);
         store = new StoreView(id, 0, canon, known);
         windows = new LeaderWindows(config, founding);
-        transfers = new TransferRules(this);
+        transfers = new TransferRules(
+                this, config.orElseGet(RaftConfig::defaults).electionTimeout().toNanos());
         progress = new ProgressRules(id);
         snapshots = new SnapshotRules(this, canon);
     }

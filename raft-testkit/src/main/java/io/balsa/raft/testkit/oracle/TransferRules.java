@@ -1,41 +1,66 @@
 package io.balsa.raft.testkit.oracle;
 
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * How a leader hands over (section 3.10): it takes no commands meanwhile (L2), it asks a voter that has all of its log (L4),
- * and from then on it has no lease in this term (R3).
+ * Checks leadership transfers (section 3.10, ADR 103). A leader refuses commands for a transfer only after its target has answered as
+ * able to serve, gives up if that takes an election timeout, and accepts no commands once it has asked the target (L2). It asks a
+ * voter that has all of its log (L4), and from then on it has no lease in this term (R3).
  */
 final class TransferRules {
 
+    /** A request that has not ended, and what has happened since it was made. */
+    private static final class Pending {
+        private final Optional<NodeId> target;
+        private final long nanos;
+        private boolean answered; // the target, or any follower if none is named, has replied as able to serve
+        private boolean mayResume; // a follower was reported gone or unable
+        private boolean asked; // before the last Ready
+
+        Pending(Optional<NodeId> target, long nanos) {
+            this.target = target;
+            this.nanos = nanos;
+        }
+
+        void onReply(NodeId from, Readiness readiness) {
+            answered |= readiness.canServe() && target.orElse(from).equals(from);
+            mayResume |= readiness == Readiness.UNABLE;
+        }
+    }
+
     private final ServerView view;
-    private final Set<Long> wanted = new TreeSet<>();
-    private boolean underWay; // since before the last Ready
+    private final long timeoutNanos;
+    private final Map<Long, Pending> wanted = new TreeMap<>();
+    private long nowNanos;
     private long handedOverTerm; // the last term in which it has asked another to lead
     private long mustHave; // what whoever is asked must have
 
-    TransferRules(ServerView view) {
+    TransferRules(ServerView view, long timeoutNanos) {
         this.view = view;
+        this.timeoutNanos = timeoutNanos;
     }
 
     void clear() {
         wanted.clear();
-        underWay = false;
         handedOverTerm = 0;
     }
 
-    /** Whether it waits for the end of a transfer. */
+    /** Whether it still leads and has not answered a request. */
     boolean isUnderWay() {
-        return underWay;
+        return !wanted.isEmpty();
     }
 
     /** Whether it has asked another to lead, in this term. */
@@ -44,8 +69,14 @@ final class TransferRules {
     }
 
     void onStep(Input input) {
-        if (input instanceof Input.TransferRequested request) {
-            wanted.add(request.request());
+        if (input instanceof Input.TimePassed time) {
+            nowNanos = time.nowNanos();
+        } else if (input instanceof Input.TransferRequested request) {
+            wanted.put(request.request(), new Pending(request.target(), nowNanos));
+        } else if (input instanceof Input.Received received && received.message() instanceof HeartbeatReply reply) {
+            wanted.values().forEach(pending -> pending.onReply(reply.from(), received.readiness()));
+        } else if (input instanceof Input.PeerGone) {
+            wanted.values().forEach(pending -> pending.mayResume = true);
         }
     }
 
@@ -53,17 +84,22 @@ final class TransferRules {
     void onReady(Ready ready, boolean stillLeads, long lastBefore) {
         boolean ended = false;
         boolean leased = false;
+        boolean paused = false;
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.ChangeRefused refused) {
-                ended |= wanted.remove(refused.request());
+                ended |= wanted.remove(refused.request()) != null;
             } else if (notice instanceof Notice.TransferDone done) {
-                ended |= wanted.remove(done.request());
+                ended |= wanted.remove(done.request()) != null;
+            } else if (notice instanceof Notice.ProposalsRefused refused) {
+                paused |= refused.reason() == Notice.Refusal.TRANSFER_IN_PROGRESS;
             } else {
                 leased |= notice instanceof Notice.LeaseReady;
             }
         }
-        if (underWay && stillLeads && !ended) {
-            requireNoCommands(ready);
+        if (stillLeads && !ended) {
+            for (Pending pending : wanted.values()) {
+                checkPause(pending, ready, paused);
+            }
         }
         if (leased && hasHandedOver(ready.term())) {
             throw new Violation(
@@ -72,12 +108,29 @@ final class TransferRules {
         if (ready.role() != RaftRole.LEADER) {
             wanted.clear();
         }
-        underWay = !wanted.isEmpty();
         for (Message message : ready.messages()) {
             if (message instanceof TimeoutNow request) {
+                if (!ended) {
+                    wanted.values().forEach(pending -> pending.asked = pending.answered);
+                }
                 handedOverTerm = request.term();
                 mustHave = endOfCommands(request.term(), lastBefore);
             }
+        }
+    }
+
+    /** A hand-over that fails may be followed by a new search, during which commands are accepted again. */
+    private void checkPause(Pending pending, Ready ready, boolean paused) {
+        boolean votes = view.electorate().membership().voters().contains(view.id);
+        boolean overdue = nowNanos - pending.nanos >= timeoutNanos;
+        if (!pending.answered && paused && votes) {
+            throw new Violation("L2", view.id + " refuses commands for a transfer that no follower is ready for");
+        }
+        if (!pending.answered && overdue) {
+            throw new Violation("L2", view.id + " does not give up a transfer that no follower is ready for");
+        }
+        if (pending.asked && !pending.mayResume && !overdue) {
+            requireNoCommands(ready);
         }
     }
 

@@ -14,6 +14,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.LogPosition;
@@ -77,8 +79,28 @@ class TransferOracleTest {
         @DisplayName("L2: a leader that goes on taking commands")
         void takesCommands() {
             isToHandOver();
+            answers(Readiness.READY);
+            asks(N2);
 
             assertViolates("L2", () -> stage.step(N1).appends(entry(3, 1, "y")).unsynced());
+        }
+
+        @Test
+        @DisplayName("L2: a leader that refuses commands before a follower is ready")
+        void pausesInVain() {
+            isToHandOver();
+            answers(Readiness.BEHIND);
+            stage.step(N1).appends(entry(3, 1, "y")).unsynced();
+
+            assertViolates(
+                    "L2",
+                    () -> stage.step(N1)
+                            .notes(new Notice.ProposalsRefused(1, 0, Notice.Refusal.TRANSFER_IN_PROGRESS))
+                            .unsynced());
+        }
+
+        private void answers(Readiness readiness) {
+            stage.oracle.onStep(N1, new Input.Received(new HeartbeatReply(1, N2, N1, 1), readiness));
         }
 
         @Test

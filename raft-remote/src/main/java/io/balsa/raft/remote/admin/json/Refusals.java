@@ -47,7 +47,7 @@ public final class Refusals {
                         + " that address, then repeat the request, or remove it";
             case SUPERSEDED -> "a later membership change withdrew this one; list the members before repeating it";
             case ALREADY_LEADS -> "the server is already the leader";
-            case NO_SUCCESSOR -> "there is no other voter to transfer leadership to";
+            case NO_SUCCESSOR -> "no suitable voter can take over: it must be healthy, caught up and not draining";
             case TRANSFER_TIMED_OUT -> "the leadership transfer timed out; the leader is unchanged";
             case SNAPSHOT_IN_PROGRESS -> "a snapshot is being taken or installed; try again when it is done";
             case NO_SNAPSHOTS -> "this server does not support snapshots";

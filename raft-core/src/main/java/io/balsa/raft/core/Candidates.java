@@ -1,0 +1,66 @@
+package io.balsa.raft.core;
+
+import io.balsa.raft.cluster.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What a leader knows about its followers as possible successors. */
+final class Candidates {
+
+    private record Report(long round, Readiness readiness) {}
+
+    private final RaftCore core;
+    private final RaftLog log;
+    private final Replicator replicator;
+    private final SortedMap<NodeId, Report> objections = new TreeMap<>(); // each holds until a later round is confirmed
+
+    Candidates(RaftCore core, Replicator replicator) {
+        this.core = core;
+        this.log = core.log();
+        this.replicator = replicator;
+    }
+
+    /** The follower's reply to this heartbeat round says that it is not ready. */
+    void onObjection(NodeId id, long round, Readiness readiness) {
+        objections.merge(id, new Report(round, readiness), (known, next) -> next.round >= known.round ? next : known);
+        objections.keySet().removeIf(peer -> replicator.follower(peer) == null);
+    }
+
+    void onGone(NodeId id) {
+        onObjection(id, replicator.confirmedRound(id), Readiness.UNABLE);
+    }
+
+    Readiness readiness(NodeId id) {
+        Progress follower = replicator.follower(id);
+        if (follower == null
+                || follower.isForgetful()
+                || !log.membership().voters().contains(id)) {
+            return Readiness.UNABLE;
+        }
+        Report report = objections.get(id);
+        return report != null && report.round >= follower.confirmedRound() ? report.readiness : Readiness.READY;
+    }
+
+    /** The voters that were heard within an election timeout, best first; among equals, the one with most of the log. */
+    List<NodeId> ranked() {
+        return replicator.followers().stream()
+                .filter(this::isResponsiveVoter)
+                .map(Progress::id)
+                .sorted(preference().thenComparingLong(id -> -replicator.matchIndex(id)))
+                .toList();
+    }
+
+    /** Orders by readiness, and then by falling priority. */
+    Comparator<NodeId> preference() {
+        return Comparator.comparing(this::readiness)
+                .thenComparingInt(id -> -log.membership().priorityOf(id));
+    }
+
+    private boolean isResponsiveVoter(Progress follower) {
+        return log.membership().voters().contains(follower.id())
+                && !follower.isForgetful()
+                && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos();
+    }
+}
