@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVote;
@@ -109,8 +110,14 @@ final class BootstrapGuardTest {
     }
 
     private void receiveFromSurvivor(Message message) {
-        Stamp stamp =
-                new Stamp(new History(7, false, List.of()), true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0);
+        Stamp stamp = new Stamp(
+                new History(7, false, List.of()),
+                true,
+                new Levels(2, 1),
+                SupportedLevels.DEFAULT,
+                5,
+                0,
+                Readiness.READY);
         Frame frame =
                 new Frame(Sender.GROUP, Lane.URGENT, Sender.prepend(stamp.encode(), MessageCodec.encode(message)));
         node.transport.receive(THREE, Sender.GROUP, frame.joined());

@@ -3,6 +3,7 @@ package io.balsa.raft.cli.host;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.remote.admin.HostClient;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,8 +24,11 @@ import picocli.CommandLine.Parameters;
         })
 public final class HostCommands {
 
-    private static final int MAX_ROUNDS = 10;
+    private static final int MAX_ROUNDS = 100;
     private static final long PAUSE_MILLIS = 200;
+
+    /** How long failed transfers are retried while no leader moves. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private HostCommands() {}
 
@@ -33,27 +37,42 @@ public final class HostCommands {
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }
 
+    /** Balances the running hosts. The tally's errors name the hosts that could not take over. */
+    static Tally balance(Hosts hosts) throws InterruptedException {
+        return untilSettled(round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
+    }
+
+    /** Drains a host. The tally has an error unless the host leads no group at the end. */
+    static Tally drain(HostClient host) throws InterruptedException {
+        return untilSettled(round -> {
+            round.add(host.drain());
+            int leaders = host.status().path("totals").path("leaders").asInt();
+            if (leaders > 0) {
+                round.error("the host still leads " + leaders + (leaders == 1 ? " group" : " groups"));
+            }
+        });
+    }
+
     /** Repeats transfers until a round finds nothing to do. Only the last round's failures count. */
     private static Tally untilSettled(Consumer<Tally> transfers) throws InterruptedException {
         int moved = 0;
+        long movedNanos = System.nanoTime();
         for (int round = 1; ; round++) {
             pause(); // before the first round too: the news of a recent drain or undrain takes a heartbeat
             Tally tally = new Tally();
             tally.succeed(moved);
             transfers.accept(tally);
-            if (tally.succeeded() == moved && tally.failed() == 0) {
+            if (tally.succeeded() > moved) {
+                moved = tally.succeeded();
+                movedNanos = System.nanoTime();
+            } else if (tally.errors().isEmpty() || System.nanoTime() - movedNanos >= PATIENCE.toNanos()) {
                 return tally;
             }
             if (round == MAX_ROUNDS) {
                 tally.error("leadership has not settled after " + MAX_ROUNDS + " rounds");
                 return tally;
             }
-            moved = tally.succeeded();
         }
-    }
-
-    static Tally balance(Hosts hosts) throws InterruptedException {
-        return untilSettled(round -> hosts.running().values().forEach(host -> round.add(host.balanceLeaders())));
     }
 
     @Command(name = "balance", description = "Spreads leaders evenly over the running hosts that are not draining.")
@@ -63,7 +82,12 @@ public final class HostCommands {
         public Integer call() throws CommandFailure, InterruptedException {
             Hosts hosts = new Hosts(options);
             Tally tally = balance(hosts);
-            hosts.errors().forEach(tally::error);
+            hosts.errors().forEach(error -> tally.error("skipped a host: " + error));
+            hosts.running().forEach((id, host) -> {
+                if (host.status().path("totals").path("draining").asBoolean(false)) {
+                    warn("skipped host " + id + ": it is draining; 'host undrain " + id + "' includes it again");
+                }
+            });
             return report("moved the leader of", tally);
         }
     }
@@ -79,8 +103,7 @@ public final class HostCommands {
 
         @Override
         public Integer call() throws CommandFailure, InterruptedException {
-            HostClient host = new Hosts(options).require(id);
-            return report("moved the leader of", untilSettled(round -> round.add(host.drain())));
+            return report("moved the leader of", drain(new Hosts(options).require(id)));
         }
     }
 

@@ -71,6 +71,16 @@ class HostOperationsTest {
 
     @Test
     @Tag("long")
+    void aDrainFailsWhileTheHostLeadsAGroup() {
+        cluster.start(1);
+        cluster.balsa(0, "group create 5 --hosts " + cluster.members(1), 1);
+        cluster.host(1).group(5).awaitLeader().join();
+
+        assertThat(cluster.balsa(1, "host drain 1", 1)).contains("group 5: no other voter", "still leads 1 group");
+    }
+
+    @Test
+    @Tag("long")
     void everyPathTellsUnknownFromDeleted() {
         cluster.start(1, 2);
         cluster.balsa(0, "group create 6 --hosts " + cluster.members(1), 1);
@@ -174,7 +184,7 @@ class HostOperationsTest {
 
     private void drainsAndBalances() {
         cluster.balsa(0, "host drain 3", 1);
-        cluster.balsa(0, "host balance", 1);
+        assertThat(cluster.balsa(0, "host balance", 1)).contains("skipped host 3: it is draining");
         assertThat(cluster.host(3).status().leaders()).isZero();
         assertThat(cluster.balsa(0, "status", 1)).containsOnlyOnce("draining");
 
