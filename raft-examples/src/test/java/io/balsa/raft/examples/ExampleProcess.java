@@ -102,6 +102,10 @@ public final class ExampleProcess implements AutoCloseable {
         process.destroyForcibly().onExit().join();
     }
 
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
     /** Waits for its end. */
     public int exitCode() {
         await().atMost(PATIENCE)

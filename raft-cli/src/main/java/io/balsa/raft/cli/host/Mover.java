@@ -37,7 +37,7 @@ final class Mover {
     private boolean addedLearner;
 
     /**
-     * Prepares a move.
+     * Prepares a move, whose time limits count from now.
      *
      * @param address the peer address of the host that receives the replica
      * @param emptied hosts whose failures do not hold the move back

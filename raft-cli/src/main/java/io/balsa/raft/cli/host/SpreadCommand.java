@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.text.Lists;
 import io.balsa.raft.text.Numbers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -94,17 +96,16 @@ final class SpreadCommand extends BulkCommand {
     private void execute(Hosts hosts, SpreadPlan plan, Set<Long> emptied) throws InterruptedException {
         List<Placement.Move> steps = new ArrayList<>(plan.deletions());
         steps.addAll(plan.moves());
-        Map<Integer, List<Mover>> byGroup = new LinkedHashMap<>();
-        for (Placement.Move step : steps) {
-            String address = plan.address(step.to().orElse(0));
-            byGroup.computeIfAbsent(step.group(), group -> new ArrayList<>())
-                    .add(new Mover(hosts, step, address, emptied, options.timeout(Hosts.DEFAULT_TIMEOUT)));
-        }
+        Map<Integer, List<Placement.Move>> byGroup = steps.stream()
+                .collect(Collectors.groupingBy(Placement.Move::group, LinkedHashMap::new, Collectors.toList()));
+        Duration timeout = options.timeout(Hosts.DEFAULT_TIMEOUT);
+        Function<Placement.Move, Mover> movers =
+                move -> new Mover(hosts, move, plan.address(move.to().orElse(0)), emptied, timeout);
         movesLeft = byGroup.size();
         ExecutorService workers = Executors.newFixedThreadPool(parallel);
         try {
             List<Future<?>> results = new ArrayList<>();
-            byGroup.forEach((group, movers) -> results.add(workers.submit(() -> move(group, movers))));
+            byGroup.forEach((group, moves) -> results.add(workers.submit(() -> move(group, moves, movers))));
             for (Future<?> result : results) {
                 result.get();
             }
@@ -116,13 +117,14 @@ final class SpreadCommand extends BulkCommand {
     }
 
     /** A group's moves run one after another. */
-    private boolean move(int group, List<Mover> movers) throws InterruptedException {
+    private boolean move(int group, List<Placement.Move> moves, Function<Placement.Move, Mover> movers)
+            throws InterruptedException {
         if (hasGivenUp()) {
             return false;
         }
         try {
-            for (Mover mover : movers) {
-                mover.run();
+            for (Placement.Move move : moves) {
+                movers.apply(move).run();
             }
             succeed(group);
             return true;

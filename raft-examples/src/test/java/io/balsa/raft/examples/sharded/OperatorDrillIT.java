@@ -212,7 +212,10 @@ class OperatorDrillIT {
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(20))
                     .atMost(PATIENCE)
-                    .until(begun);
+                    .until(() -> begun.call() || !tool.isAlive());
+            assertThat(begun.call())
+                    .as("%s printed %s%s", command, tool.output(), tool.log())
+                    .isTrue();
             tool.kill();
             System.out.println((tool.exitCode() == 0 ? "ended before the kill: " : "killed: ") + command);
         }
