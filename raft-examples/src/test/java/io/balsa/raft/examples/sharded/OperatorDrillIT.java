@@ -21,8 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -206,14 +206,14 @@ class OperatorDrillIT {
                 name + ": the longest wait for a write was " + waits.get(name).toMillis() + " ms");
     }
 
-    private void killAndRepeat(String command, Callable<Boolean> begun) throws IOException {
+    private void killAndRepeat(String command, BooleanSupplier begun) throws IOException {
         try (ExampleProcess tool = launch(command)) {
             await(command)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(20))
                     .atMost(PATIENCE)
-                    .until(() -> begun.call() || !tool.isAlive());
-            assertThat(begun.call())
+                    .until(() -> begun.getAsBoolean() || !tool.isAlive());
+            assertThat(begun.getAsBoolean())
                     .as("%s printed %s%s", command, tool.output(), tool.log())
                     .isTrue();
             tool.kill();
