@@ -44,6 +44,20 @@ public interface RaftHost extends AutoCloseable {
      */
     CompletableFuture<RaftNode> create(int group, Membership initial);
 
+    /**
+     * Bootstraps a group at these levels or above, so that it can match groups whose levels were raised. Its log then has no entry
+     * of a lower level. Pass the same levels on each initial member, and only levels that all of them support.
+     *
+     * <p>The levels become durable with the group's first entry. A replica that is reopened before then forgets them, and starts
+     * the group at its lowest levels if it is elected first. {@link RaftNode#levels} shows the result.
+     *
+     * @return as {@link #create(int, Membership)}; or an {@link IllegalArgumentException} if the replica does not support the levels
+     * @throws UnsupportedOperationException unless this host comes from {@link #builder}
+     */
+    default CompletableFuture<RaftNode> create(int group, Membership initial, Levels levels) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no feature levels");
+    }
+
     /** Bootstraps a group of these voters: see {@link #create(int, Membership)}. */
     default CompletableFuture<RaftNode> create(int group, Collection<Member> voters) {
         return create(group, Membership.ofVoters(voters));

@@ -268,6 +268,14 @@ public interface RaftNode extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * The {@link FeatureStatus#active} levels that this node knows, without asking its peers or waking a quiescent group; empty
+     * until it knows of a committed entry.
+     */
+    default Optional<Levels> levels() {
+        return Optional.empty();
+    }
+
     /** This node's identity. The store id is 0 until the node is started. */
     NodeIdentity identity();
 

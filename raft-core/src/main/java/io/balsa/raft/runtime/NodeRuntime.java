@@ -127,6 +127,11 @@ public final class NodeRuntime implements RaftNode {
 
     @Override
     public void start() {
+        start(Levels.BASELINE);
+    }
+
+    /** Starts the node. If it appends the first entry of its group, the group starts at these levels or above. */
+    public void start(Levels lowest) {
         synchronized (lifecycle) {
             if (state != State.NEW) {
                 throw new IllegalStateException("a node is started once; build another one");
@@ -134,11 +139,12 @@ public final class NodeRuntime implements RaftNode {
             events.starting(parts.config());
             RunningNode node = null;
             try {
+                requireSupported(lowest);
                 // Bind first, so that a failure to listen leaves nothing on disk.
                 parts.transport().bind();
                 long storeId = seams.random().nextLong();
                 RunningNode.Opened opened = RunningNode.open(
-                        parts, seams, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels);
+                        parts, seams, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels, lowest);
                 node = opened.node();
                 StoredState stored = opened.stored();
                 parts.transport().start(stored.identity(), clients.inFrontOf(node));
@@ -167,6 +173,13 @@ public final class NodeRuntime implements RaftNode {
                 terminated.complete(Optional.of(e));
                 throw e;
             }
+        }
+    }
+
+    private void requireSupported(Levels lowest) {
+        if (!levels.highest().isAtLeast(lowest)) {
+            throw new IllegalArgumentException("node " + parts.self().value() + " cannot start " + parts.cluster()
+                    + " at " + lowest + ": it supports " + levels);
         }
     }
 
@@ -602,6 +615,14 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public EventEmitter events() {
         return parts.events();
+    }
+
+    @Override
+    public Optional<Levels> levels() {
+        RunningNode node = running;
+        return node == null || (node.historyId().isEmpty() && status().commitIndex() == 0)
+                ? Optional.empty()
+                : node.levels();
     }
 
     @Override

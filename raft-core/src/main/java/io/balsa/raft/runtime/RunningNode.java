@@ -3,6 +3,7 @@ package io.balsa.raft.runtime;
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.Levels;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftConfig;
@@ -142,7 +143,7 @@ public final class RunningNode implements Transport.Receiver {
     private volatile boolean agentsStarted;
 
     /** Opens the storage and any database, and wires the agents. {@code identity} has the store id for a new store. */
-    static Opened open(NodeParts parts, Seams seams, NodeIdentity identity, SupportedLevels levels) {
+    static Opened open(NodeParts parts, Seams seams, NodeIdentity identity, SupportedLevels levels, Levels lowest) {
         Optional<Database> database = parts.stateMachine() instanceof DurableStateMachine machine
                 ? Optional.of(new Database(machine, parts, identity))
                 : Optional.empty();
@@ -150,7 +151,7 @@ public final class RunningNode implements Transport.Receiver {
             StoredState stored = database.isPresent()
                     ? database.get().open(levels)
                     : parts.storage().open(identity, parts.founding());
-            RunningNode node = new RunningNode(parts, seams, stored, levels, database);
+            RunningNode node = new RunningNode(parts, seams, stored, levels, lowest, database);
             node.apply.resume();
             return new Opened(node, stored);
         } catch (Throwable e) {
@@ -168,14 +169,19 @@ public final class RunningNode implements Transport.Receiver {
      * @throws StorageException if what is stored does not fit what the node was built with
      */
     private RunningNode(
-            NodeParts parts, Seams seams, StoredState stored, SupportedLevels levels, Optional<Database> database) {
+            NodeParts parts,
+            Seams seams,
+            StoredState stored,
+            SupportedLevels levels,
+            Levels lowest,
+            Optional<Database> database) {
         this.database = database;
         this.parts = parts;
         this.seams = seams;
         RaftConfig config = parts.config();
         identity = stored.identity();
         StoredState state = Bootstrap.withConfiguredAddresses(stored, parts);
-        RaftCore core = core(state, levels);
+        RaftCore core = core(state, levels, lowest);
         GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
         HistoryGate gate = new HistoryGate(core, group, parts, levels, identity.storeId(), seams.clock());
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
@@ -188,11 +194,7 @@ public final class RunningNode implements Transport.Receiver {
         load = loadAgent();
         snapshots = snapshotAgent(group);
         quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
-        replicated = new ReplicatedState(
-                parts.stateMachine(),
-                new ResultHashes(config.divergenceInterval(), quarantine, this::onCheckpoint),
-                levels,
-                parts.options().sessionLimits());
+        replicated = replicatedState(levels);
         restorer = restorer(state);
         localSnapshots = localSnapshots();
         apply = applyAgent(state);
@@ -216,14 +218,22 @@ public final class RunningNode implements Transport.Receiver {
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
 
-    private RaftCore core(StoredState state, SupportedLevels levels) {
+    private ReplicatedState replicatedState(SupportedLevels levels) {
+        return new ReplicatedState(
+                parts.stateMachine(),
+                new ResultHashes(parts.config().divergenceInterval(), quarantine, this::onCheckpoint),
+                levels,
+                parts.options().sessionLimits());
+    }
+
+    private RaftCore core(StoredState state, SupportedLevels levels, Levels lowest) {
         RaftCore core = new RaftCore(
                 parts.self(),
                 CoreTuning.of(parts.config(), seams.hosting().isPresent()),
                 state,
                 seams.random(),
                 seams.clock().nanoTime(),
-                GroupState.bootstrapPayload(state, levels));
+                GroupState.bootstrapPayload(state, levels, lowest));
         database.flatMap(Database::resumable)
                 .ifPresent(saved ->
                         core.resume(saved.last().index(), saved.progress().commitTerm()));
@@ -427,6 +437,10 @@ public final class RunningNode implements Transport.Receiver {
 
     Optional<String> historyId() {
         return features.gate().historyId();
+    }
+
+    Optional<Levels> levels() {
+        return features.gate().levels();
     }
 
     Watchdog watchdog() {

@@ -334,6 +334,12 @@ public final class HistoryGate {
                 .map(Finding::problem);
     }
 
+    /** The committed levels; empty while the first entry, which sets them, is not committed. Called by any thread. */
+    public Optional<Levels> levels() {
+        View now = view;
+        return now.established || !now.latest.history().exists() ? Optional.of(now.committed) : Optional.empty();
+    }
+
     /** Empty until the id is committed. Called by any thread. */
     public Optional<String> historyId() {
         View now = view;

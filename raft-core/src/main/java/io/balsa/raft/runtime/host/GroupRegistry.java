@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.GroupException;
 import io.balsa.raft.GroupException.Reason;
+import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
@@ -137,13 +138,13 @@ final class GroupRegistry extends AbstractAgent {
     // --- requests ---
 
     /** Bootstraps the group if the membership contains this host, and joins it otherwise. */
-    CompletableFuture<RaftNode> add(int id, Membership initial) {
+    CompletableFuture<RaftNode> add(int id, Membership initial, Levels levels) {
         CompletableFuture<RaftNode> future = new CompletableFuture<>();
-        submit(new Request(id, () -> future.complete(openNew(id, initial)), future));
+        submit(new Request(id, () -> future.complete(openNew(id, initial, levels)), future));
         return future;
     }
 
-    private RaftNode openNew(int id, Membership initial) {
+    private RaftNode openNew(int id, Membership initial, Levels levels) {
         if (storage.initialMembership(id).isPresent()) {
             throw new GroupException(id, Reason.EXISTS, "already has a replica on " + hostName());
         }
@@ -154,17 +155,17 @@ final class GroupRegistry extends AbstractAgent {
         if (storage.unfinishedDeletions().contains(id)) {
             finishDeletion(id);
         }
-        return open(id, initial);
+        return open(id, initial, levels);
     }
 
     private RaftNode reopen(int id) {
-        return open(id, storage.initialMembership(id).orElseThrow());
+        return open(id, storage.initialMembership(id).orElseThrow(), Levels.BASELINE);
     }
 
-    private RaftNode open(int id, Membership initial) {
+    private RaftNode open(int id, Membership initial, Levels levels) {
         try {
             HostedGroup group = new HostedGroup(id, initial, host, this);
-            group.node.start();
+            group.node.start(levels);
             groups.put(id, group);
             unopened.remove(id);
             return group.node;

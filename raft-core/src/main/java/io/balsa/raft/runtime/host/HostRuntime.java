@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.host;
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.GroupResults;
 import io.balsa.raft.HostStatus;
+import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
@@ -250,15 +251,20 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public CompletableFuture<RaftNode> create(int group, Membership initial) {
-        return add(group, initial, true);
+        return create(group, initial, Levels.BASELINE);
+    }
+
+    @Override
+    public CompletableFuture<RaftNode> create(int group, Membership initial, Levels levels) {
+        return add(group, initial, true, Objects.requireNonNull(levels, "levels"));
     }
 
     @Override
     public CompletableFuture<RaftNode> join(int group, Collection<Member> seeds) {
-        return add(group, Membership.ofVoters(seeds), false);
+        return add(group, Membership.ofVoters(seeds), false, Levels.BASELINE);
     }
 
-    private CompletableFuture<RaftNode> add(int group, Membership initial, boolean bootstraps) {
+    private CompletableFuture<RaftNode> add(int group, Membership initial, boolean bootstraps, Levels levels) {
         if (group < 0) {
             throw new IllegalArgumentException("a group id must not be negative: " + group);
         }
@@ -268,7 +274,7 @@ public final class HostRuntime implements RaftHost {
                     + group);
         }
         initial.members().values().forEach(member -> parts.transport().checkAddress(member.address()));
-        return groups.add(group, initial);
+        return groups.add(group, initial, levels);
     }
 
     @Override

@@ -52,14 +52,17 @@ public record GroupState(
      * The payload of this node's no-ops while nothing is committed; it takes effect only at index 1. Releases without feature
      * levels ignore it, so it starts above the baseline only if no initial member can run such a release. Only a sole member
      * knows that all members support its highest level.
+     *
+     * @param lowest the levels to start at or above, which the caller knows that all initial members support
      */
-    public static byte[] bootstrapPayload(StoredState stored, SupportedLevels supported) {
+    public static byte[] bootstrapPayload(StoredState stored, SupportedLevels supported, Levels lowest) {
         if (supported.maxLibrary() < STRICT_LEVEL) {
             return new byte[0];
         }
-        int common = supported.minApplication() > 1 ? STRICT_LEVEL : 1;
+        int application = Math.max(supported.minApplication(), lowest.application());
+        int common = Math.max(lowest.library(), application > 1 ? STRICT_LEVEL : 1);
         int library = stored.founding().members().size() == 1 ? supported.maxLibrary() : common;
-        Levels levels = new Levels(library, supported.minApplication());
+        Levels levels = new Levels(library, application);
         History history = new History(stored.identity().storeId() | 1, false, List.of());
         return new GroupState(levels, history, true, Collections.emptySortedMap()).encode();
     }
