@@ -4,6 +4,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cli.scan.Coverage;
@@ -13,6 +14,7 @@ import io.balsa.raft.cli.scan.GroupScan;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import tools.jackson.databind.JsonNode;
 
@@ -69,7 +71,7 @@ final class ClusterUpgrade {
     private boolean check(FoundGroup group, OptionalInt library, OptionalInt application) throws GroupFailure {
         JsonNode features = features(group);
         census.add(group.id(), features);
-        Levels active = LevelCensus.levelsIn(features.path("active"));
+        Levels active = LevelText.read(features.path("active"));
         Levels wanted = wanted(active, library.orElseGet(census::highestLibrary), application);
         if (!wanted.isAtLeast(active)) {
             throw new GroupFailure("it already runs at " + active + ", and levels cannot be lowered");
@@ -141,14 +143,15 @@ final class ClusterUpgrade {
 
         @Override
         public boolean visit(FoundGroup group) throws GroupFailure {
-            JsonNode listed = group.freshest().json().path("levels"); // absent on hosts of earlier releases
-            Levels active = LevelCensus.levelsIn(
-                    listed.isObject() ? listed : features(group).path("active"));
+            Optional<Levels> listed = group.freshest().levels();
+            Levels active = listed.isPresent()
+                    ? listed.get()
+                    : LevelText.read(features(group).path("active"));
             boolean below = !active.isAtLeast(wanted(active, library, application));
             if (below) {
                 Replica source = group.followingLeader().get(0);
                 admin.http().beginWith(group.server(source));
-                active = LevelCensus.levelsIn(admin.group(group.id())
+                active = LevelText.read(admin.group(group.id())
                         .activate(OptionalInt.of(library), application)
                         .path("active"));
                 raised++;

@@ -4,6 +4,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.remote.admin.json.AdminJson;
 import java.util.ArrayList;
@@ -30,10 +31,6 @@ final class LevelCensus {
     private final SortedMap<Long, Set<SupportedLevels>> supported = new TreeMap<>();
     private final SortedSet<Long> silent = new TreeSet<>();
 
-    static Levels levelsIn(JsonNode json) {
-        return new Levels(json.path("library").asInt(), json.path("application").asInt());
-    }
-
     static SupportedLevels supportedIn(JsonNode member) {
         return new SupportedLevels(
                 member.path("maxLibrary").asInt(),
@@ -43,7 +40,7 @@ final class LevelCensus {
 
     /** Adds a response of {@code GET /admin/features}. */
     void add(int group, JsonNode features) {
-        addGroup(group, levelsIn(features.path("active")));
+        addGroup(group, LevelText.read(features.path("active")));
         for (JsonNode member : features.path("supported")) {
             supported
                     .computeIfAbsent(member.path("id").asLong(), id -> new LinkedHashSet<>())

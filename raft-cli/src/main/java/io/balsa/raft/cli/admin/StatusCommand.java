@@ -2,6 +2,7 @@ package io.balsa.raft.cli.admin;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.json.StrictJson;
@@ -22,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "status", description = "Shows each server's status. Exits with 1 if one does not answer.")
 public final class StatusCommand implements Callable<Integer> {
 
-    private static final String FORMAT = "%-28s %4s  %-13s %6s %7s %9s %9s %9s %9s";
-    private static final String HOST_FORMAT = "%-28s %4s  %-9s %7s %8s %10s %11s %8s";
+    private static final String FORMAT = "%-28s %4s  %-13s %6s %7s %9s %9s %9s %9s  %s";
+    private static final String HOST_FORMAT = "%-28s %4s  %-9s %7s %8s %10s %11s %8s  %s";
 
     @Mixin
     private final ClusterOptions options = new ClusterOptions();
@@ -47,11 +48,30 @@ public final class StatusCommand implements Callable<Integer> {
                 .flatMap(response -> response.report().stream())
                 .anyMatch(Survey::isOfHost)) {
             out.println(String.format(
-                    HOST_FORMAT, "host", "id", "state", "groups", "leaders", "quiescent", "leaderless", "stopped"));
+                    HOST_FORMAT,
+                    "host",
+                    "id",
+                    "state",
+                    "groups",
+                    "leaders",
+                    "quiescent",
+                    "leaderless",
+                    "stopped",
+                    "levels"));
             responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
         } else {
             out.println(String.format(
-                    FORMAT, "server", "id", "role", "term", "leader", "committed", "applied", "last", "snapshot"));
+                    FORMAT,
+                    "server",
+                    "id",
+                    "role",
+                    "term",
+                    "leader",
+                    "committed",
+                    "applied",
+                    "last",
+                    "snapshot",
+                    "levels"));
             responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
         }
         return responses.stream().allMatch(response -> response.report().isPresent()) ? ExitCode.OK : ExitCode.FAILED;
@@ -84,7 +104,8 @@ public final class StatusCommand implements Callable<Integer> {
                 stats.path("commitIndex").asString(),
                 stats.path("appliedIndex").asString(),
                 stats.path("lastIndex").asString(),
-                stats.path("snapshotIndex").asString());
+                stats.path("snapshotIndex").asString(),
+                LevelText.cell(stats));
         return stats.path("role").asString().equals("leader") ? "@|green " + line + "|@" : line;
     }
 
@@ -100,6 +121,7 @@ public final class StatusCommand implements Callable<Integer> {
                 totals.path("leaders"),
                 totals.path("quiescent"),
                 totals.path("leaderless"),
-                totals.path("stopped"));
+                totals.path("stopped"),
+                LevelText.cell(host));
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.cli.backup;
 
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.scan.Coverage;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.file.NioDisk;
 import java.io.BufferedOutputStream;
@@ -17,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
+import java.time.Instant;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -131,11 +132,11 @@ final class BackupDirectory {
     }
 
     /** Lists all files in the manifest, which completes the backup. Returns the writer, for its totals. */
-    Manifest.Writer complete(Map<String, Object> firstLine) throws IOException {
+    Manifest.Writer complete(Origin origin, Instant finished, Coverage coverage) throws IOException {
         Manifest.Writer manifest;
         try (FileChannel file = createPart(MANIFEST)) {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
-            manifest = new Manifest.Writer(out, firstLine);
+            manifest = new Manifest.Writer(out, origin, finished, coverage.hosts(), coverage.withoutHosts());
             forEachGroup(group -> manifest.add(group, GroupFile.read(file(group))));
             manifest.finish();
             file.force(true);

@@ -74,7 +74,7 @@ public final class ClusterBackup {
     }
 
     private Origin begin() throws IOException, CommandFailure {
-        Instant started = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        Instant started = now();
         Optional<Origin> earlier = directory.readMarker();
         if (earlier.isPresent()) {
             resume(earlier.get());
@@ -87,6 +87,10 @@ public final class ClusterBackup {
         Origin origin = new Origin(scan.cluster(), scan.isOfHosts(), policy == ReadPolicy.LOCAL, started);
         directory.writeMarker(origin);
         return origin;
+    }
+
+    private static Instant now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS);
     }
 
     /** Makes sure that the files come from this cluster, and deletes corrupt ones. */
@@ -193,11 +197,7 @@ public final class ClusterBackup {
             throw new CommandFailure(
                     ExitCode.FAILED, "hosts " + coverage.hosts() + " have no groups, so nothing was backed up");
         }
-        Map<String, Object> firstLine = origin.json();
-        firstLine.put("finished", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-        firstLine.put("hosts", coverage.hosts());
-        firstLine.put("withoutHosts", coverage.withoutHosts());
-        Manifest.Writer manifest = directory.complete(firstLine);
+        Manifest.Writer manifest = directory.complete(origin, now(), coverage);
         Map<String, Object> json = json(origin, coverage);
         json.put("groups", manifest.groups());
         json.put("bytes", manifest.bytes());

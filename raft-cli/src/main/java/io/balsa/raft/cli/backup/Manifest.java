@@ -12,6 +12,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +76,7 @@ record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry
         return StrictJson.readObject(bytesOf(firstLine))
                 .path("withoutHosts")
                 .valueStream()
-                .map(JsonNode::asLong)
+                .map(host -> host.asLong(0))
                 .toList();
     }
 
@@ -103,8 +105,13 @@ record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry
         private int groups;
         private long bytes;
 
-        Writer(OutputStream out, Map<String, Object> firstLine) throws IOException {
+        Writer(OutputStream out, Origin origin, Instant finished, Collection<Long> hosts, Collection<Long> withoutHosts)
+                throws IOException {
             this.out = out;
+            Map<String, Object> firstLine = origin.json();
+            firstLine.put("finished", finished.toString());
+            firstLine.put("hosts", hosts);
+            firstLine.put("withoutHosts", withoutHosts);
             write(firstLine);
         }
 

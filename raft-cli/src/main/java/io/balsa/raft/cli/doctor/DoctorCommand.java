@@ -88,7 +88,8 @@ public final class DoctorCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    private record Examination(Doctor.Diagnosis diagnosis, List<String> problems, Map<String, Object> answers) {}
+    private record Examination(
+            Doctor.Diagnosis diagnosis, List<String> problems, List<String> notes, Map<String, Object> answers) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -106,7 +107,7 @@ public final class DoctorCommand implements Callable<Integer> {
             int exitCode = result.diagnosis.finding().exitCode();
             if (exitCode == 0
                     || Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(wait) >= 0) {
-                print(result.diagnosis, result.problems, result.answers);
+                print(result.diagnosis, result.problems, result.notes, result.answers);
                 return exitCode;
             }
             if (result.diagnosis.finding() != awaited) {
@@ -141,6 +142,7 @@ public final class DoctorCommand implements Callable<Integer> {
         return new Examination(
                 diagnosis,
                 Stream.concat(doctor.problems().stream(), failures.stream()).toList(),
+                census.notes(),
                 answers);
     }
 
@@ -172,13 +174,15 @@ public final class DoctorCommand implements Callable<Integer> {
         return health;
     }
 
-    private void print(Doctor.Diagnosis diagnosis, List<String> problems, Map<String, Object> answers) {
+    private void print(
+            Doctor.Diagnosis diagnosis, List<String> problems, List<String> notes, Map<String, Object> answers) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("finding", diagnosis.finding().name());
             all.put("sentence", diagnosis.sentence());
             all.put("problems", problems);
+            all.put("notes", notes);
             all.put("servers", answers);
             out.println(StrictJson.line(all));
         } else {
@@ -188,6 +192,7 @@ public final class DoctorCommand implements Callable<Integer> {
             problems.stream()
                     .filter(line -> !line.equals(diagnosis.sentence()))
                     .forEach(line -> out.println("  " + line));
+            notes.forEach(note -> out.println("  note: " + note));
         }
         out.flush();
     }

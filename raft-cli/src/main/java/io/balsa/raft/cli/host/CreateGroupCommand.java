@@ -5,8 +5,10 @@ import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.text.Lists;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,6 +19,8 @@ import picocli.CommandLine.Option;
                 + " replicas. If it is interrupted, repeat it with --if-not-exists.")
 final class CreateGroupCommand extends GroupCommands.EachGroup {
 
+    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(30);
+
     @Option(
             names = "--hosts",
             required = true,
@@ -26,6 +30,12 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
 
     @Option(names = "--if-not-exists", description = "Accept groups that exist already, even if they have moved.")
     private boolean ifNotExists;
+
+    @Option(
+            names = "--application",
+            paramLabel = "LEVEL",
+            description = "The application level to start at (default: the lowest of the existing groups).")
+    private @Nullable Integer application;
 
     CreateGroupCommand() {
         super("created");
@@ -43,29 +53,40 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
             hosts.require(voter.id().value());
         }
         hosts.errors().forEach(error -> warn("cannot check every host for duplicate ids: " + error));
-        return group -> create(hosts, group, voters);
+        StartLevels levels = new StartLevels(hosts, application, this::warn);
+        return new GroupCommands.Step() {
+            @Override
+            public void run(int group) throws CommandFailure {
+                create(hosts, group, voters, levels);
+            }
+
+            @Override
+            public void finish(Tally tally) throws InterruptedException {
+                levels.confirm(options.timeout(ELECTION_PATIENCE), tally);
+            }
+        };
     }
 
-    private void create(Hosts hosts, int group, List<Member> voters) throws CommandFailure {
+    private void create(Hosts hosts, int group, List<Member> voters, StartLevels levels) throws CommandFailure {
         List<Replica> reports = hosts.ask(group);
         Optional<Replica> deleted = reports.stream().filter(Replica::isDeleted).findFirst();
         GroupView stored = GroupView.of(
                         reports.stream().filter(Replica::isStored).toList())
                 .get(group);
         if (stored != null) {
-            complete(hosts, stored, voters, deleted.isPresent());
+            complete(hosts, stored, voters, deleted.isPresent(), levels);
             return;
         }
         if (deleted.isPresent()) {
             throw new CommandFailure(ExitCode.FAILED, deleted.get().problem());
         }
         for (Member voter : voters) {
-            hosts.require(voter.id().value()).create(group, voters);
+            levels.create(voter.id().value(), group, voters);
         }
     }
 
     /** Adds the replicas that an interrupted command left out. Those of a group that has lived only join it. */
-    private void complete(Hosts hosts, GroupView group, List<Member> voters, boolean hasTombstone)
+    private void complete(Hosts hosts, GroupView group, List<Member> voters, boolean hasTombstone, StartLevels levels)
             throws CommandFailure {
         Optional<String> loss = group.lostQuorum(hosts.running().keySet());
         if (loss.isPresent()) {
@@ -90,7 +111,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
             if (current.hasLived()) {
                 hosts.require(id).join(group.group(), group.seedsFor(id));
             } else {
-                hosts.require(id).create(group.group(), voters);
+                levels.create(id, group.group(), voters);
             }
         }
     }

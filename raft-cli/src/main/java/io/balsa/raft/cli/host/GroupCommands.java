@@ -59,6 +59,9 @@ public final class GroupCommands {
     /** What a command does to one group. */
     interface Step {
         void run(int group) throws CommandFailure;
+
+        /** Runs after the last group. */
+        default void finish(Tally tally) throws InterruptedException {}
     }
 
     /** Runs a step for each group. A refusal of one group does not stop the others; a failure of a host does. */
@@ -76,7 +79,7 @@ public final class GroupCommands {
         abstract Step prepare(Hosts hosts) throws CommandFailure;
 
         @Override
-        public final Integer call() throws CommandFailure {
+        public final Integer call() throws CommandFailure, InterruptedException {
             Set<Integer> ids = parseIds(groups);
             Step step = prepare(new Hosts(options));
             Tally tally = new Tally();
@@ -95,6 +98,7 @@ public final class GroupCommands {
                     tally.fail(group, String.valueOf(e.getMessage()));
                 }
             }
+            step.finish(tally);
             return report(action, tally);
         }
     }

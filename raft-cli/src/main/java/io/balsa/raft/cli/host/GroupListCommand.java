@@ -3,6 +3,7 @@ package io.balsa.raft.cli.host;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.PrintWriter;
@@ -31,7 +32,7 @@ import tools.jackson.databind.JsonNode;
                 "Lists groups, each as its most recent matching replica reports it. Exits with 1 if a host does not answer.")
 final class GroupListCommand implements Callable<Integer> {
 
-    private static final String FORMAT = "%10s %6s %6s %10s  %-16s %s";
+    private static final String FORMAT = "%10s %6s %6s %10s %6s  %-16s %s";
 
     @Mixin
     private final ClusterOptions options = new ClusterOptions();
@@ -75,7 +76,7 @@ final class GroupListCommand implements Callable<Integer> {
                     Map.of("groups", page.stream().map(Replica::json).toList(), "next", next)));
         } else {
             SortedMap<Integer, GroupView> listed = GroupView.of(replicas);
-            out.println(String.format(FORMAT, "group", "leader", "term", "committed", "hosts", "problem"));
+            out.println(String.format(FORMAT, "group", "leader", "term", "committed", "levels", "hosts", "problem"));
             for (Replica replica : page) {
                 out.println(line(hosts, Objects.requireNonNull(listed.get(replica.group()))));
             }
@@ -108,6 +109,7 @@ final class GroupListCommand implements Callable<Integer> {
                         number(replica, "leaderId"),
                         number(replica, "term"),
                         number(replica, "commitIndex"),
+                        LevelText.cell(replica.json()),
                         replica.memberIds(),
                         problem)
                 .stripTrailing();

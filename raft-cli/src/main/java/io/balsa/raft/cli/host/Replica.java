@@ -1,5 +1,7 @@
 package io.balsa.raft.cli.host;
 
+import io.balsa.raft.Levels;
+import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cluster.Member;
 import java.util.Comparator;
 import java.util.List;
@@ -104,6 +106,11 @@ public record Replica(JsonNode json) {
     /** Older releases do not report it. */
     public long membershipIndex() {
         return json.path("membershipIndex").asLong(-1);
+    }
+
+    /** Empty until the replica knows of a committed entry, and on older releases. */
+    public Optional<Levels> levels() {
+        return Optional.of(json.path("levels")).filter(JsonNode::isObject).map(LevelText::read);
     }
 
     /** Whether the group has committed anything. A first leader appends a second entry only after its first is committed. */

@@ -9,11 +9,6 @@ import java.util.List;
 /** One group, as the running hosts list it. Only replicas in its most recent membership are offered as sources. */
 public final class FoundGroup {
 
-    /** An obsolete replica can have the highest commit index, if the group was forced or restored since. It cannot lead. */
-    private static final Comparator<Replica> AUTHORITY = Comparator.<Replica>comparingLong(
-                    replica -> leads(replica) ? replica.json().path("term").asLong() : -1)
-            .thenComparing(Replica.FRESHNESS);
-
     private final Servers servers;
     private final List<Replica> replicas;
     private final Replica freshest;
@@ -21,7 +16,7 @@ public final class FoundGroup {
     FoundGroup(Servers servers, List<Replica> replicas) {
         this.servers = servers;
         this.replicas = replicas;
-        freshest = Collections.max(replicas, AUTHORITY);
+        freshest = Collections.max(replicas, Replica.FRESHNESS);
     }
 
     public int id() {
@@ -46,10 +41,10 @@ public final class FoundGroup {
     /** The members that can confirm a read with the leader: the healthy ones first, and among them the leader. */
     public List<Replica> followingLeader() throws GroupFailure {
         List<Replica> sources = members().stream()
-                .filter(replica -> replica.json().path("leaderId").isNumber())
+                .filter(replica -> replica.leaderId().isPresent())
                 .sorted(Comparator.comparing(
                                 (Replica replica) -> !replica.problem().isEmpty())
-                        .thenComparing(AUTHORITY.reversed()))
+                        .thenComparing(Replica.FRESHNESS.reversed()))
                 .toList();
         if (sources.isEmpty()) {
             throw new GroupFailure("it has no leader; its members are " + freshest.memberIds()
@@ -64,8 +59,7 @@ public final class FoundGroup {
         requireOneGroup();
         List<Replica> members = current().stream()
                 .filter(replica -> !replica.json().path("state").asString("").equals("stopped"))
-                .sorted(Comparator.comparingLong(
-                        replica -> -replica.json().path("appliedIndex").asLong(0)))
+                .sorted(Comparator.comparingLong(replica -> -replica.appliedIndex()))
                 .toList();
         if (members.isEmpty()) {
             throw new GroupFailure("none of its members runs a replica"
@@ -76,14 +70,14 @@ public final class FoundGroup {
 
     private void requireOneGroup() throws GroupFailure {
         for (Replica other : replicas) {
-            if (leads(other) && Collections.disjoint(other.memberIds(), freshest.memberIds())) {
+            if (other.leads() && Collections.disjoint(other.memberIds(), freshest.memberIds())) {
                 throw new GroupFailure(
                         "hosts " + freshest.host() + " and " + other.host() + " lead different groups with this id");
             }
         }
         // What is left may be a destroyed group's remains or the only copy of its data. Only the operator knows.
-        List<Long> deleted = leads(freshest) ? List.of() : deletedFrom();
-        long voters = freshest.memberIds().stream().filter(freshest::hasVoter).count();
+        List<Long> deleted = freshest.leads() ? List.of() : deletedFrom();
+        long voters = freshest.voters().size();
         if (!deleted.isEmpty()
                 && 2 * deleted.stream().filter(freshest::hasVoter).count() >= voters) {
             throw new GroupFailure("its members " + deleted + " have deleted it, but hosts "
@@ -104,9 +98,5 @@ public final class FoundGroup {
                 .filter(host -> replicas.stream().noneMatch(replica -> replica.host() == host))
                 .filter(host -> servers.hasDeleted(host, id()))
                 .toList();
-    }
-
-    private static boolean leads(Replica replica) {
-        return replica.json().path("state").asString("").equals("leader");
     }
 }

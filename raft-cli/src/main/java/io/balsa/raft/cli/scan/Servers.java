@@ -25,7 +25,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The servers that answered one survey, and their replicas in the order of group ids. It holds one page for each host. Standalone
@@ -149,11 +148,8 @@ final class Servers {
 
         Listing(URI server, JsonNode report) {
             this.server = server;
-            if (!Survey.isOfHost(report) && report.deepCopy() instanceof ObjectNode row) {
-                row.put("group", 0).set("host", report.path("id"));
-                row.set("state", report.path("role"));
-                row.set("members", report.path("configuration").path("members"));
-                page.add(new Replica(row));
+            if (!Survey.isOfHost(report)) {
+                page.add(Replica.ofNode(0, report));
                 next = END;
             }
         }

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -105,9 +106,11 @@ final class StoredHosts implements AutoCloseable {
     /** Creates the groups from {@code first} to {@code last} on these hosts, and waits for their leaders. */
     void create(int first, int last, int... hosts) {
         for (int group = first; group <= last; group++) {
-            for (int id : hosts) {
-                host(id).create(group, members(hosts)).join();
-            }
+            int id = group;
+            Arrays.stream(hosts)
+                    .mapToObj(host -> host(host).create(id, members(hosts)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
         for (int group = first; group <= last; group++) {
             leader(group);

@@ -1,7 +1,9 @@
 package io.balsa.raft.remote.admin;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.util.Collection;
@@ -53,6 +55,13 @@ public final class HostClient {
     /** Calls {@link RaftHost#create} with the ids and addresses of these voters. */
     public void create(int group, Collection<Member> voters) {
         post("group/create?group=" + group, members(voters));
+    }
+
+    /** The same, at these levels or above. A host whose {@link #status} has no {@code levels} refuses this with status 400. */
+    public void create(int group, Collection<Member> voters, Levels levels) {
+        Map<String, Object> body = AdminJson.levels(levels);
+        body.putAll(members(voters));
+        post("group/create?group=" + group, body);
     }
 
     /** Calls {@link RaftHost#join}. */

@@ -2,9 +2,11 @@ package io.balsa.raft.remote.host;
 
 import io.balsa.raft.GroupException;
 import io.balsa.raft.GroupResults;
+import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.AdminApi;
 import io.balsa.raft.remote.admin.OwnOrigin;
 import io.balsa.raft.remote.admin.json.AdminJson;
@@ -49,7 +51,7 @@ public final class HostAdmin {
     public List<Route> routes() {
         Set<String> members = Set.of("members");
         return List.of(
-                groupRoute("create", members, (group, body) -> host.create(group, members(body))),
+                groupRoute("create", Set.of("members", "library", "application"), this::create),
                 groupRoute("join", members, (group, body) -> host.join(group, members(body))),
                 groupRoute("restart", Set.of(), (group, body) -> host.restart(group)),
                 groupRoute("delete", Set.of(), (group, body) -> host.delete(group)),
@@ -62,6 +64,21 @@ public final class HostAdmin {
                         Set.of("replace", "id", "address"),
                         body -> host.replaceHost(
                                 number(body, "replace"), number(body, "id"), StrictJson.text(body, "address"))));
+    }
+
+    private CompletableFuture<?> create(int group, JsonNode body) {
+        Levels levels = new Levels(level(body, "library"), level(body, "application"));
+        return levels.equals(Levels.BASELINE)
+                ? host.create(group, members(body))
+                : host.create(group, Membership.ofVoters(members(body)), levels);
+    }
+
+    private static int level(JsonNode body, String name) {
+        long level = StrictJson.number(body, name).orElse(1);
+        if (level < 1 || level > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("'" + name + "' must be 1 to " + Integer.MAX_VALUE);
+        }
+        return (int) level;
     }
 
     private CompletableFuture<GroupResults> endDrain() {

@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.host;
 
 import io.balsa.raft.GroupException;
+import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
@@ -10,6 +11,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.AdminApi;
+import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.admin.json.StatusJson;
 import io.balsa.raft.remote.http.HttpProblem;
@@ -19,6 +21,7 @@ import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.transport.http.LinkStatus;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +76,7 @@ public final class HostReports {
         json.put("problems", StatusJson.problems(health));
         json.put("members", members(statuses.values()));
         json.put("leaderless", leaderless(statuses));
+        json.put("levels", levels(statuses));
         json.put("links", links.get().stream().map(StatusJson::link).toList());
         return Reply.json(200, json);
     }
@@ -132,6 +136,24 @@ public final class HostReports {
                         "voters",
                         example.getKey().stream().map(NodeId::value).toList()))
                 .toList();
+    }
+
+    /** How many replicas run at each pair of levels. Summed over all hosts, the leaders count each group once. */
+    private List<Map<String, Object>> levels(SortedMap<Integer, RaftStatus> statuses) {
+        SortedMap<Levels, List<RaftStatus>> replicas =
+                new TreeMap<>(Comparator.comparingInt(Levels::library).thenComparingInt(Levels::application));
+        statuses.forEach((id, status) -> groups.find(id)
+                .flatMap(RaftNode::levels)
+                .ifPresent(levels -> replicas.computeIfAbsent(levels, any -> new ArrayList<>())
+                        .add(status)));
+        List<Map<String, Object>> list = new ArrayList<>();
+        replicas.forEach((levels, same) -> {
+            Map<String, Object> json = AdminJson.levels(levels);
+            json.put("replicas", same.size());
+            json.put("leaders", same.stream().filter(RaftStatus::isLeader).count());
+            list.add(json);
+        });
+        return list;
     }
 
     private Response list(Request request) {
@@ -216,6 +238,7 @@ public final class HostReports {
                 membership.members().values().stream()
                         .map(member -> memberOfGroup(member, membership))
                         .toList());
+        json.put("levels", node.levels().map(AdminJson::levels).orElse(null));
         json.put("ready", health.ready());
         json.put(
                 "problemKinds",

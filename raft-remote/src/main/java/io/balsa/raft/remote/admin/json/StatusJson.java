@@ -44,6 +44,7 @@ public final class StatusJson {
         json.put(
                 "snapshotIndex",
                 node.snapshots().latest().map(SnapshotInfo::index).orElse(0L));
+        json.put("levels", node.levels().map(AdminJson::levels).orElse(null));
         json.put("configuration", configuration(status));
         json.put("members", AdminJson.memberList(node.members(), status.membership(), clientAddresses));
         json.put("performance", performance(node.metrics()));
