@@ -2,13 +2,19 @@ package io.balsa.raft.examples.sharded;
 
 import static io.balsa.raft.examples.sharded.StoredHosts.balsa;
 import static io.balsa.raft.examples.sharded.StoredHosts.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.examples.sharded.StoredHosts.Printed;
+import io.balsa.raft.remote.RaftEndpoint;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -229,6 +235,46 @@ class ClusterBackupTest {
         }
         assertThat(balsa(0, "features --json" + hosts.cluster(1)).out()).startsWith("{\"group\":0,\"active\":");
         assertThat(balsa(0, "features --group 0" + hosts.cluster(1)).err()).isEmpty();
+    }
+
+    @Test
+    void aStandaloneClusterCountsAsOneGroup() {
+        try (RaftNode node = standalone(hosts.data(1), 1);
+                RaftEndpoint endpoint = RaftEndpoint.builder(node).admin().start()) {
+            eventually().until(() -> node.status().isLeader());
+            node.propose("a=alone".getBytes(UTF_8)).join();
+            String cluster = " --cluster " + endpoint.uri();
+
+            assertThat(backup(0, cluster).out()).contains("backed up 1 group").doesNotContain("across groups");
+            assertThat(balsa(0, "upgrade --all-groups" + cluster).out()).contains("1 group at");
+            assertThat(balsa(0, "snapshot --export " + directory + ".snap" + cluster)
+                            .err())
+                    .isEmpty();
+        }
+        restore(0, "");
+        assertThat(restore(1, "").err()).contains("already exists");
+
+        try (RaftNode node = standalone(restored.data(7), 7)) {
+            eventually().until(() -> node.status().isLeader());
+            assertThat(node.query(ReadPolicy.LINEARIZABLE, 0, "a".getBytes(UTF_8))
+                            .join())
+                    .asString(UTF_8)
+                    .isEqualTo("alone");
+        }
+    }
+
+    private static RaftNode standalone(Path data, int id) {
+        RaftNode node = RaftNode.builder()
+                .cluster("single")
+                .id(id)
+                .member(id, "http://127.0.0.1:" + id)
+                .stateMachine(new Shard())
+                .storage(FileStorage.open(data))
+                .transport(HttpTransport.builder().listen("127.0.0.1:0").build())
+                .config(StoredHosts.QUICK)
+                .build();
+        node.start();
+        return node;
     }
 
     private Printed backup(int exitCode, String options) {
