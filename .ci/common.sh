@@ -117,6 +117,11 @@ maven() {
     mvn -B -ntp -Drevision.name="$(git rev-parse --short HEAD)" "$@"
 }
 
+# dependency_goal GOAL: prints the full name of a goal of Maven's dependency plugin.
+dependency_goal() {
+    echo "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:$1"
+}
+
 # build_jars [MAVEN_ARGUMENT...]
 build_jars() {
     maven -q package -Dmaven.test.skip "$@"

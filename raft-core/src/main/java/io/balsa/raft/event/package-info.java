@@ -1,9 +1,13 @@
 /**
- * Typed node events and their delivery.
+ * A node's events: log them with {@link io.balsa.raft.event.EventLoggers}, or subscribe to them through
+ * {@link io.balsa.raft.event.EventEmitter}.
  *
- * <p>A node sends each {@link io.balsa.raft.event.RaftEvent} to its {@link io.balsa.raft.event.EventLogger} and to the
- * listeners of its {@link io.balsa.raft.event.EventEmitter}. Each has its own bounded queue and thread, so none can
- * block the node.
+ * <p>Each event is a {@link io.balsa.raft.event.RaftEvent} with an {@link io.balsa.raft.event.EventLevel}; its subtypes
+ * hold the details. Every logger and listener has its own bounded queue and thread, so none can block the node.
+ *
+ * <p><b>Advanced:</b> {@link io.balsa.raft.event.EventLogConfig}, {@link io.balsa.raft.event.FileRotation} and
+ * {@link io.balsa.raft.event.LeveledLogger} configure loggers. <b>SPI:</b> implement
+ * {@link io.balsa.raft.event.EventLogger} or {@link io.balsa.raft.event.EventFormat} for another output.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.event;
