@@ -79,7 +79,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-jackson</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

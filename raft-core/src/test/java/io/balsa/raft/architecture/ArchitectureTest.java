@@ -46,7 +46,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
 
-/** Enforces the import directions in {@code docs/architecture.md} and the determinism of the consensus core. */
+/** Enforces the import directions between packages and the determinism of the consensus core. */
 @AnalyzeClasses(packages = ArchitectureTest.ROOT, importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
 

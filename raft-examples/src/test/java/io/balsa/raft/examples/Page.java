@@ -61,8 +61,7 @@ public final class Page {
 
     /** Code without its package, its marks for pages, and the way it is folded. */
     public static String words(String code) {
-        return code.replaceAll("(?m)^package .*;$|^ *// (tutorial|recipes): .*$", "")
-                .replaceAll("\\s+", "");
+        return code.replaceAll("(?m)^package .*;$|^ *// recipes: .*$", "").replaceAll("\\s+", "");
     }
 
     private static String read(Path file) {

@@ -1,3 +1,3 @@
-/** The SQLite ledger of {@code docs/tutorial.md}. */
+/** The SQLite ledger of {@code docs/databases.md}. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.ledger;

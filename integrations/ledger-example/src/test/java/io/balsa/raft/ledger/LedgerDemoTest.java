@@ -31,12 +31,12 @@ final class LedgerDemoTest {
     }
 
     @Test
-    void theTutorialQuotesTheSources() throws IOException {
+    void theManualQuotesTheSources() throws IOException {
         Path sources = Path.of("src/main/java/io/balsa/raft/ledger");
         String code =
                 Files.readString(sources.resolve("Ledger.java")) + Files.readString(sources.resolve("LedgerDemo.java"));
-        String section = Files.readString(Path.of("../../docs/tutorial.md"))
-                .split("## Replicate a database", 2)[1]
+        String section = Files.readString(Path.of("../../docs/databases.md"))
+                .split("## A SQLite ledger", 2)[1]
                 .split("\n## ", 2)[0];
 
         assertThat(Pattern.compile("(?s)```java(.*?)```").matcher(section).results())

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two releases of an application, of which the later adds optional components, as the tutorial describes. */
+/** Two releases of an application, of which the later adds optional components, as the manual describes. */
 final class AddedComponentTest {
 
     record Old(String account) {}

@@ -60,11 +60,11 @@ class LedgerGlueTest {
     }
 
     @Test
-    @DisplayName("on SQLite is the one that the tutorial shows")
-    void tutorialQuotesIt() throws IOException {
+    @DisplayName("on SQLite is the one that the manual shows")
+    void manualQuotesIt() throws IOException {
         String source = Files.readString(ON_SQLITE.resolve("Ledger.java"))
                 + Files.readString(ON_SQLITE.resolve("LedgerTest.java"));
-        String section = Files.readString(Path.of("..", "..", "docs", "tutorial.md"))
+        String section = Files.readString(Path.of("..", "..", "docs", "databases.md"))
                 .split("## Typed commands on a database", 2)[1]
                 .split("\n## ", 2)[0];
 

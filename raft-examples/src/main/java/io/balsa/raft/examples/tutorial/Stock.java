@@ -1,64 +1,45 @@
 package io.balsa.raft.examples.tutorial;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.balsa.raft.Command;
-import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.Optional;
-import java.util.SortedMap;
+import io.balsa.raft.jackson.JacksonCodec;
+import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.TypedStateMachine;
 import java.util.TreeMap;
+import tools.jackson.core.type.TypeReference;
 
-/** What a shop has. Commands are "add 5 apples" and "take 3 apples". */
-final class Stock implements StateMachine {
+/** A shop's stock. A command returns whether it succeeded, and a query returns an item's count. */
+final class Stock extends TypedStateMachine<Stock.Change, Boolean, String, Long> {
 
-    private final SortedMap<String, Long> pieces = new TreeMap<>();
+    record Change(String item, int amount) {}
 
-    @Override
-    public byte[] apply(Command command) {
-        String text = new String(command.data(), UTF_8);
-        return answer(text).getBytes(UTF_8);
+    static final Protocol<Change, Boolean, String, Long> PROTOCOL =
+            JacksonCodec.protocol(Change.class, Boolean.class, String.class, Long.class);
+
+    private final State<TreeMap<String, Long>> counts =
+            state(new TreeMap<>(), JacksonCodec.of(new TypeReference<>() {}));
+
+    Stock() {
+        super(PROTOCOL);
     }
 
-    private String answer(String command) {
-        if (!command.matches("(add|take) \\d{1,9} \\w+")) {
-            return "say \"add 5 apples\" or \"take 3 apples\"";
+    @Override
+    protected void check(Change change) {
+        if (change.item() == null) {
+            throw new IllegalArgumentException("the item is missing");
         }
-        String[] words = command.split(" ", -1);
-        long change = Long.parseLong(words[1]);
-        long left = pieces.getOrDefault(words[2], 0L) + (words[0].equals("add") ? change : -change);
-        if (left < 0) {
-            return "there are not so many " + words[2];
+    }
+
+    @Override
+    protected Boolean execute(Change change) {
+        long count = read(change.item()) + change.amount();
+        if (count < 0) {
+            return false;
         }
-        pieces.put(words[2], left);
-        return "there are " + left + " " + words[2];
-    }
-
-    /** For queries. */
-    @Override
-    public String toString() {
-        return pieces.toString();
-    }
-
-    // tutorial: snapshots
-    @Override
-    public Optional<SnapshotWriter> snapshot() {
-        StringBuilder lines = new StringBuilder();
-        pieces.forEach((thing, number) ->
-                lines.append(thing).append(' ').append(number).append('\n'));
-        byte[] captured = lines.toString().getBytes(UTF_8);
-        return Optional.of(out -> out.write(captured));
+        counts.get().put(change.item(), count);
+        return true;
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
-        pieces.clear();
-        new String(in.readAllBytes(), UTF_8).lines().forEach(line -> {
-            String[] words = line.split(" ", -1);
-            pieces.put(words[0], Long.parseLong(words[1]));
-        });
+    protected Long read(String item) {
+        return counts.get().getOrDefault(item, 0L);
     }
-    // tutorial: end of snapshots
 }

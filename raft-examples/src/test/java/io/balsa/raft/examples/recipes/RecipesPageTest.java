@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The tutorial's section of recipes")
+@DisplayName("The recipes page")
 class RecipesPageTest {
 
     @Test
@@ -23,7 +23,9 @@ class RecipesPageTest {
     void showsWhatIsCompiled() {
         String source = Page.source("test", "recipes/RecipesPageTest.java");
 
-        assertThat(Page.read("tutorial.md").from("Recipes").code())
+        assertThat(Page.read("recipes.md")
+                        .before("Run a job on the leader only")
+                        .code())
                 .isEqualTo(Stream.of("lock", "election", "settings")
                         .map(name -> Page.words(Page.between(source, "// recipes: " + name + "\n", "// recipes: end")))
                         .toList());

@@ -2,13 +2,11 @@ package io.balsa.raft.examples.tutorial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.examples.ExampleProcess;
 import io.balsa.raft.examples.Page;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("The tutorial")
 class TutorialTest {
 
-    private static final Page PAGE = Page.read("tutorial.md").before("Failures and retries");
+    private static final Page PAGE = Page.read("tutorial.md");
 
     @TempDir
     private Path folder;
@@ -33,32 +31,32 @@ class TutorialTest {
     }
 
     @Test
-    @DisplayName("shows the programs as they are compiled, but for their package")
-    void showsWhatIsCompiled() throws IOException {
-        String stock = Page.source("main", "tutorial/Stock.java");
-        String snapshots = Page.between(stock, "// tutorial: snapshots", "// tutorial: end of snapshots");
-
+    @DisplayName("shows the programs and the test as they are compiled")
+    void showsWhatIsCompiled() {
         assertThat(PAGE.code())
-                .containsExactly(
-                        Page.words(stock.replace(snapshots, "")),
-                        Page.words(Page.source("main", "tutorial/StockServer.java")),
-                        Page.words(snapshots),
-                        Page.words(Page.source("test", "tutorial/StockSimulation.java")));
+                .satisfiesExactly(
+                        block -> assertThat(block).isEqualTo(source("main", "Stock")),
+                        block -> assertThat(block).isEqualTo(source("main", "StockServer")),
+                        block -> assertThat(block).isEqualTo(source("main", "StockClient")),
+                        block -> assertThat(source("test", "StockTest")).contains(block),
+                        block -> assertThat(block).isEqualTo(source("test", "StockSimulation")));
     }
 
     @Test
-    @DisplayName("shows typed commands, a JUnit test and a leader's job as they are compiled")
-    void showsTheBank() {
-        Page typed = Page.read("tutorial.md").from("Typed commands").before("Replicate a database");
+    @DisplayName("supplies the compiled code of the recipe for a leader's job")
+    void suppliesTheLeadersJob() {
+        Page recipe = Page.read("recipes.md").from("Run a job on the leader only");
 
-        assertThat(typed.code())
-                .hasSize(3)
-                .allMatch(Page.words(Page.source("test", "tutorial/BankTest.java"))::contains);
+        assertThat(recipe.code()).singleElement().matches(source("test", "StockTest")::contains);
+    }
+
+    private static String source(String tree, String name) {
+        return Page.words(Page.source(tree, "tutorial/" + name + ".java"));
     }
 
     @Tag("long")
     @Test
-    @DisplayName("ends with three servers that keep the stock when one is killed")
+    @DisplayName("runs three servers that serve a remote client, also after one is killed")
     void runs() throws Exception {
         List<String> ports = ExampleProcess.freePorts(3);
         for (int id = 1; id <= 3; id++) {
@@ -70,18 +68,20 @@ class TutorialTest {
                     ports.get(1),
                     ports.get(2)));
         }
-        servers.forEach(server -> server.awaitLines(1, "Say"));
-        servers.get(0).type("add 5 apples");
-        servers.get(0).awaitLines(1, "there are 5 apples");
-        servers.get(1).type("take 6 apples");
-        servers.get(1).awaitLines(1, "there are not so many apples");
+        servers.forEach(server -> server.awaitLines(1, "Added"));
+        String url = servers.get(2).output().split("Serving ", 2)[1].strip();
+        assertClientPrints("Done: 12 left", url, "-3");
 
         servers.get(0).kill();
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
-            servers.get(2).type("show");
-            return servers.get(2).output().contains("{apples=5}");
-        });
+        assertClientPrints("Not enough: 12 left", url, "-13");
+    }
+
+    private void assertClientPrints(String line, String url, String amount) throws IOException {
+        try (ExampleProcess client = ExampleProcess.start(folder, StockClient.class.getName(), url, "apples", amount)) {
+            assertThat(client.exitCode()).as(client::log).isZero();
+            assertThat(client.output().lines()).containsExactly(line);
+        }
     }
 
     @Tag("long")
