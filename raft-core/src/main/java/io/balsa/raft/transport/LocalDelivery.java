@@ -27,8 +27,8 @@ final class LocalDelivery {
     private final ReentrantLock lock;
     private final Condition changed;
     private final Condition returned;
-    private final Predicate<LocalParcel> admits;
-    private final PriorityQueue<LocalParcel> waiting = new PriorityQueue<>();
+    private final Predicate<LocalEvent> isDeliverable;
+    private final PriorityQueue<LocalEvent> waiting = new PriorityQueue<>();
     private final Thread thread;
     private @Nullable LocalServer called;
     private long sequence;
@@ -37,13 +37,13 @@ final class LocalDelivery {
     /**
      * A delivery that is not started yet.
      *
-     * @param admits asked, with the lock held, about each parcel that is due
+     * @param isDeliverable asked, with the lock held, about each parcel that is due
      */
-    LocalDelivery(ReentrantLock lock, Predicate<LocalParcel> admits) {
+    LocalDelivery(ReentrantLock lock, Predicate<LocalEvent> isDeliverable) {
         this.lock = lock;
         this.changed = lock.newCondition();
         this.returned = lock.newCondition();
-        this.admits = admits;
+        this.isDeliverable = isDeliverable;
         this.thread = new Thread(this::run, "raft-local-network");
         thread.setDaemon(true);
     }
@@ -53,16 +53,16 @@ final class LocalDelivery {
     }
 
     void add(long delayNanos, LocalServer to, NodeId peer, Optional<Frame> frame) {
-        LocalParcel parcel = new LocalParcel(System.nanoTime() + delayNanos, sequence++, to, peer, frame);
-        waiting.add(parcel);
-        if (waiting.element().sequence() == parcel.sequence()) {
+        LocalEvent event = new LocalEvent(System.nanoTime() + delayNanos, sequence++, to, peer, frame);
+        waiting.add(event);
+        if (waiting.element().sequence() == event.sequence()) {
             changed.signal();
         }
     }
 
-    List<LocalParcel> removeFor(LocalServer server) {
-        List<LocalParcel> removed = new ArrayList<>();
-        waiting.removeIf(parcel -> parcel.to() == server && removed.add(parcel));
+    List<LocalEvent> removeFor(LocalServer server) {
+        List<LocalEvent> removed = new ArrayList<>();
+        waiting.removeIf(event -> event.to() == server && removed.add(event));
         return removed;
     }
 
@@ -112,33 +112,33 @@ final class LocalDelivery {
 
     private void run() {
         do {
-            take().ifPresent(LocalDelivery::handOver);
+            take().ifPresent(LocalDelivery::deliver);
         } while (!ended);
         take(); // what it was called for last has returned, and someone who closes may wait for that
     }
 
-    private static void handOver(LocalParcel parcel) {
+    private static void deliver(LocalEvent event) {
         try {
-            parcel.handOver();
+            event.deliver();
         } catch (RuntimeException | Error e) {
             // Receivers promise not to throw; one that does must not take the other servers' network away.
-            LOG.warn("{}: the receiver threw on input from {}", parcel.to().node(), parcel.peer(), e);
+            LOG.warn("{}: the receiver threw on input from {}", event.to().node(), event.peer(), e);
         }
     }
 
     /** The next parcel to hand over, when it is due; empty if this delivery has ended, or just to look again. */
-    private Optional<LocalParcel> take() {
+    private Optional<LocalEvent> take() {
         lock.lock();
         try {
             called = null;
             returned.signalAll();
             while (!ended) {
-                LocalParcel first = waiting.peek();
+                LocalEvent first = waiting.peek();
                 if (first == null) {
                     changed.await();
                 } else if (first.dueNanos() - System.nanoTime() > 0) {
                     changed.awaitNanos(first.dueNanos() - System.nanoTime());
-                } else if (admits.test(waiting.remove())) {
+                } else if (isDeliverable.test(waiting.remove())) {
                     called = first.to();
                     return Optional.of(first);
                 }

@@ -20,8 +20,8 @@ final class LocalFaults {
     private final RandomGenerator random;
     private final Set<Link> cutLinks = new HashSet<>();
     private Map<NodeId, Integer> groupOf = new HashMap<>();
-    private long leastDelayNanos;
-    private long mostDelayNanos;
+    private long minDelayNanos;
+    private long maxDelayNanos;
     private double loss;
     private double duplication;
 
@@ -29,9 +29,9 @@ final class LocalFaults {
         this.random = random;
     }
 
-    void delay(long leastNanos, long mostNanos) {
-        leastDelayNanos = leastNanos;
-        mostDelayNanos = mostNanos;
+    void delay(long minNanos, long maxNanos) {
+        minDelayNanos = minNanos;
+        maxDelayNanos = maxNanos;
     }
 
     void loss(double probability) {
@@ -76,8 +76,8 @@ final class LocalFaults {
     }
 
     long drawDelayNanos() {
-        return mostDelayNanos == leastDelayNanos
-                ? leastDelayNanos
-                : random.nextLong(leastDelayNanos, mostDelayNanos + 1);
+        return maxDelayNanos == minDelayNanos
+                ? minDelayNanos
+                : random.nextLong(minDelayNanos, maxDelayNanos + 1);
     }
 }

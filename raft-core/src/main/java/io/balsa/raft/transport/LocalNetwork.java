@@ -37,7 +37,7 @@ public final class LocalNetwork implements AutoCloseable {
     public static final long DEFAULT_QUEUE_BYTES = 32L << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<Place, LocalServer> servers = new HashMap<>();
+    private final Map<ServerKey, LocalServer> servers = new HashMap<>();
     private final LocalFaults faults;
     private @Nullable LocalDelivery delivery;
     private long queueBytes = DEFAULT_QUEUE_BYTES;
@@ -45,7 +45,7 @@ public final class LocalNetwork implements AutoCloseable {
     private long droppedFrames;
     private boolean closed;
 
-    private record Place(String cluster, NodeId node) {}
+    private record ServerKey(String cluster, NodeId node) {}
 
     /**
      * A network without servers or faults.
@@ -159,17 +159,17 @@ public final class LocalNetwork implements AutoCloseable {
             if (closed) {
                 throw new TransportException("Cannot start " + self + ": the local network is closed.");
             }
-            Place place = new Place(self.cluster(), self.node());
-            if (servers.containsKey(place)) {
+            ServerKey key = new ServerKey(self.cluster(), self.node());
+            if (servers.containsKey(key)) {
                 throw new TransportException("Server " + self.node() + " of cluster '" + self.cluster()
                         + "' is on this local network already; close it first, or give this one another id.");
             }
             if (delivery == null) {
-                delivery = new LocalDelivery(lock, this::admits);
+                delivery = new LocalDelivery(lock, this::isDeliverable);
                 delivery.start();
             }
             LocalServer server = new LocalServer(self, receiver, delivery);
-            servers.put(place, server);
+            servers.put(key, server);
             servers.values().forEach(peer -> peer.forgetUnreachable(self.node()));
             return server;
         });
@@ -190,10 +190,10 @@ public final class LocalNetwork implements AutoCloseable {
                 droppedFrames++;
                 return;
             }
-            LocalServer receiver = servers.get(new Place(from.cluster(), to));
+            LocalServer receiver = servers.get(new ServerKey(from.cluster(), to));
             if (receiver == null) {
                 droppedFrames++;
-                tellUnreachable(from, to);
+                reportUnreachable(from, to);
                 return;
             }
             int copies = faults.drawCopies();
@@ -212,15 +212,15 @@ public final class LocalNetwork implements AutoCloseable {
     /** Takes a server away. No call to its receiver begins once this has returned, and none is under way. */
     void detach(LocalServer server) {
         change(() -> {
-            if (!servers.remove(new Place(server.cluster(), server.node()), server)) {
+            if (!servers.remove(new ServerKey(server.cluster(), server.node()), server)) {
                 return;
             }
-            for (LocalParcel parcel : server.delivery().removeFor(server)) {
-                droppedFrames += parcel.frame().isPresent() ? 1 : 0;
+            for (LocalEvent event : server.delivery().removeFor(server)) {
+                droppedFrames += event.frame().isPresent() ? 1 : 0;
             }
             servers.values().stream()
-                    .filter(peer -> notices(peer, server))
-                    .forEach(peer -> tellUnreachable(peer, server.node()));
+                    .filter(peer -> wouldSeeClose(peer, server))
+                    .forEach(peer -> reportUnreachable(peer, server.node()));
             if (servers.isEmpty()) {
                 server.delivery().end();
                 delivery = null;
@@ -230,7 +230,7 @@ public final class LocalNetwork implements AutoCloseable {
     }
 
     /** Whether the end of a server would show at another, as that of a connection would. */
-    private boolean notices(LocalServer peer, LocalServer gone) {
+    private boolean wouldSeeClose(LocalServer peer, LocalServer gone) {
         return peer.cluster().equals(gone.cluster())
                 && peer.hasPeer(gone.node())
                 && !faults.cuts(gone.node(), peer.node())
@@ -238,7 +238,7 @@ public final class LocalNetwork implements AutoCloseable {
     }
 
     private boolean isAttached(LocalServer server) {
-        return servers.get(new Place(server.cluster(), server.node())) == server;
+        return servers.get(new ServerKey(server.cluster(), server.node())) == server;
     }
 
     private void enqueue(LocalServer from, LocalServer to, Frame frame, int bytes) {
@@ -251,20 +251,20 @@ public final class LocalNetwork implements AutoCloseable {
         to.delivery().add(faults.drawDelayNanos(), to, from.node(), Optional.of(frame));
     }
 
-    private static void tellUnreachable(LocalServer server, NodeId peer) {
+    private static void reportUnreachable(LocalServer server, NodeId peer) {
         if (server.rememberUnreachable(peer)) {
             server.delivery().add(0, server, peer, Optional.empty());
         }
     }
 
     /** Whether a parcel that has left the queue may be handed over: links may have been cut on its way. */
-    private boolean admits(LocalParcel parcel) {
-        if (parcel.frame().isEmpty()) {
+    private boolean isDeliverable(LocalEvent event) {
+        if (event.frame().isEmpty()) {
             return true;
         }
-        Frame frame = parcel.frame().get();
-        parcel.to().addWaitingBytes(frame.lane(), -frame.sizeBytes());
-        boolean lost = faults.cuts(parcel.peer(), parcel.to().node());
+        Frame frame = event.frame().get();
+        event.to().addWaitingBytes(frame.lane(), -frame.sizeBytes());
+        boolean lost = faults.cuts(event.peer(), event.to().node());
         deliveredFrames += lost ? 0 : 1;
         droppedFrames += lost ? 1 : 0;
         return !lost;

@@ -38,11 +38,11 @@ class LocalNetworkFaultsTest {
     }
 
     /** Sends everybody's greeting to everybody, and waits until each has arrived or is lost. */
-    private void everybodyGreetsEverybody() {
+    private void sendBetweenAllPairs() {
         List<LocalServerProbe> all = List.of(one, two, three, four);
         long settled = network.deliveredFrames() + network.droppedFrames();
         for (LocalServerProbe server : all) {
-            server.heard.clear();
+            server.received.clear();
         }
         for (LocalServerProbe server : all) {
             for (long to = 1; to <= 4; to++) {
@@ -53,7 +53,7 @@ class LocalNetworkFaultsTest {
         }
         // What is delivered is counted just before it is handed over, so the last one may still be under way.
         await().until(() -> network.deliveredFrames() + network.droppedFrames() == settled + 12
-                && all.stream().mapToInt(server -> server.heard.size()).sum() + network.droppedFrames() >= 12);
+                && all.stream().mapToInt(server -> server.received.size()).sum() + network.droppedFrames() >= 12);
     }
 
     @Test
@@ -61,12 +61,12 @@ class LocalNetworkFaultsTest {
     void partitions() {
         network.partition(Set.of(N1, N2), Set.of(NodeId.of(3), NodeId.of(4)));
 
-        everybodyGreetsEverybody();
+        sendBetweenAllPairs();
 
-        assertThat(one.heard).containsExactly("n2: hi");
-        assertThat(two.heard).containsExactly("n1: hi");
-        assertThat(three.heard).containsExactly("n4: hi");
-        assertThat(four.heard).containsExactly("n3: hi");
+        assertThat(one.received).containsExactly("n2: hi");
+        assertThat(two.received).containsExactly("n1: hi");
+        assertThat(three.received).containsExactly("n4: hi");
+        assertThat(four.received).containsExactly("n3: hi");
     }
 
     @Test
@@ -74,10 +74,10 @@ class LocalNetworkFaultsTest {
     void isolates() {
         network.partition(Set.of(N1));
 
-        everybodyGreetsEverybody();
+        sendBetweenAllPairs();
 
-        assertThat(one.heard).isEmpty();
-        assertThat(two.heard).containsExactlyInAnyOrder("n3: hi", "n4: hi");
+        assertThat(one.received).isEmpty();
+        assertThat(two.received).containsExactlyInAnyOrder("n3: hi", "n4: hi");
     }
 
     @Test
@@ -86,10 +86,10 @@ class LocalNetworkFaultsTest {
         network.partition(Set.of(N1));
         network.partition(Set.of(N2));
 
-        everybodyGreetsEverybody();
+        sendBetweenAllPairs();
 
-        assertThat(one.heard).containsExactlyInAnyOrder("n3: hi", "n4: hi");
-        assertThat(two.heard).isEmpty();
+        assertThat(one.received).containsExactlyInAnyOrder("n3: hi", "n4: hi");
+        assertThat(two.received).isEmpty();
     }
 
     @Test
@@ -105,10 +105,10 @@ class LocalNetworkFaultsTest {
     void cutsOneWay() {
         network.cut(N1, N2);
 
-        everybodyGreetsEverybody();
+        sendBetweenAllPairs();
 
-        assertThat(two.heard).containsExactlyInAnyOrder("n3: hi", "n4: hi");
-        assertThat(one.heard).contains("n2: hi");
+        assertThat(two.received).containsExactlyInAnyOrder("n3: hi", "n4: hi");
+        assertThat(one.received).contains("n2: hi");
     }
 
     @Test
@@ -118,7 +118,7 @@ class LocalNetworkFaultsTest {
         network.cut(N2, NodeId.of(3));
 
         network.heal();
-        everybodyGreetsEverybody();
+        sendBetweenAllPairs();
 
         assertThat(network.droppedFrames()).isZero();
     }
@@ -131,21 +131,21 @@ class LocalNetworkFaultsTest {
 
         two.send(1, "after that");
 
-        await().until(() -> !one.heard.isEmpty());
+        await().until(() -> !one.received.isEmpty());
         assertThat(one.unreachable).isEmpty();
     }
 
     @Test
     @DisplayName("loses frames, too, that were on their way when it was cut")
-    void losesWhatIsOnItsWay() {
-        Gate gate = new Gate(network);
+    void losesFramesInFlight() {
+        DeliveryGate gate = new DeliveryGate(network);
         one.send(2, "before the cut");
 
         network.cut(N1, N2);
         gate.open();
 
         await().until(() -> network.droppedFrames() == 1);
-        assertThat(two.heard).isEmpty();
+        assertThat(two.received).isEmpty();
     }
 
     @Test
@@ -155,24 +155,24 @@ class LocalNetworkFaultsTest {
 
         IntStream.range(0, 10_000).forEach(i -> one.send(2, "x"));
 
-        await().until(() -> two.heard.size() + network.droppedFrames() == 10_000);
+        await().until(() -> two.received.size() + network.droppedFrames() == 10_000);
         assertThat(network.droppedFrames()).isBetween(2300L, 2700L);
     }
 
     @Test
     @DisplayName("loses the same frames with the same seed")
     void losesTheSameWithTheSameSeed() {
-        assertThat(heardWithLoss(5)).isEqualTo(heardWithLoss(5)).isNotEqualTo(heardWithLoss(6));
+        assertThat(receivedWithLoss(5)).isEqualTo(receivedWithLoss(5)).isNotEqualTo(receivedWithLoss(6));
     }
 
-    private static List<String> heardWithLoss(long seed) {
+    private static List<String> receivedWithLoss(long seed) {
         try (LocalNetwork lossy = new LocalNetwork(seed)) {
             LocalServerProbe sender = new LocalServerProbe(lossy, "orders", 1);
             LocalServerProbe receiver = new LocalServerProbe(lossy, "orders", 2);
             lossy.loss(0.5);
             IntStream.range(0, 100).forEach(i -> sender.send(2, "" + i));
-            await().until(() -> receiver.heard.size() + lossy.droppedFrames() == 100);
-            return receiver.heard;
+            await().until(() -> receiver.received.size() + lossy.droppedFrames() == 100);
+            return receiver.received;
         }
     }
 
@@ -183,8 +183,8 @@ class LocalNetworkFaultsTest {
 
         one.send(2, "x");
 
-        await().until(() -> two.heard.size() == 2);
-        assertThat(two.heard).containsExactly("n1: x", "n1: x");
+        await().until(() -> two.received.size() == 2);
+        assertThat(two.received).containsExactly("n1: x", "n1: x");
     }
 
     @Test
@@ -195,7 +195,7 @@ class LocalNetworkFaultsTest {
 
         one.send(2, "x");
 
-        await().pollInterval(Duration.ofMillis(1)).until(() -> !two.heard.isEmpty());
+        await().pollInterval(Duration.ofMillis(1)).until(() -> !two.received.isEmpty());
         assertThat(Duration.ofNanos(System.nanoTime() - sentAt)).isGreaterThanOrEqualTo(Duration.ofMillis(20));
     }
 
@@ -206,30 +206,30 @@ class LocalNetworkFaultsTest {
 
         IntStream.range(0, 500).forEach(i -> one.send(2, "" + i));
 
-        await().until(() -> two.heard.size() == 500);
-        assertThat(two.heard)
+        await().until(() -> two.received.size() == 500);
+        assertThat(two.received)
                 .isEqualTo(IntStream.range(0, 500).mapToObj(i -> "n1: " + i).toList());
     }
 
     @Test
     @DisplayName("lets frames overtake one another when they are delayed by chance")
     void reorders() {
-        Gate gate = new Gate(network);
+        DeliveryGate gate = new DeliveryGate(network);
         network.delay(Duration.ZERO, Duration.ofMillis(100));
         IntStream.range(0, 20).forEach(i -> one.send(2, "" + i));
         network.delay(Duration.ZERO, Duration.ZERO);
 
         gate.open();
 
-        await().until(() -> two.heard.size() == 20);
-        assertThat(two.heard)
+        await().until(() -> two.received.size() == 20);
+        assertThat(two.received)
                 .isNotEqualTo(IntStream.range(0, 20).mapToObj(i -> "n1: " + i).toList());
     }
 
     @Test
     @DisplayName("drops what there is no room for, and takes the rest")
-    void dropsWhatThereIsNoRoomFor() {
-        Gate gate = new Gate(network);
+    void dropsFramesBeyondTheQueueCapacity() {
+        DeliveryGate gate = new DeliveryGate(network);
         network.queueBytes(10);
 
         one.send(2, "12345");
@@ -237,34 +237,34 @@ class LocalNetworkFaultsTest {
         one.send(2, "67890");
         gate.open();
 
-        await().until(() -> two.heard.size() == 2);
-        assertThat(two.heard).containsExactly("n1: 12345", "n1: 67890");
+        await().until(() -> two.received.size() == 2);
+        assertThat(two.received).containsExactly("n1: 12345", "n1: 67890");
         assertThat(network.droppedFrames()).isEqualTo(1);
     }
 
     @Test
     @DisplayName("has room for a heartbeat when a snapshot fills its own lane")
     void keepsLanesApart() {
-        Gate gate = new Gate(network);
+        DeliveryGate gate = new DeliveryGate(network);
         network.queueBytes(10);
 
         one.send(2, Lane.BULK, "0123456789");
         one.send(2, Lane.URGENT, "heartbeat");
         gate.open();
 
-        await().until(() -> two.heard.contains("n1: heartbeat"));
+        await().until(() -> two.received.contains("n1: heartbeat"));
     }
 
     @Test
     @DisplayName("has room again when what waited was delivered")
-    void hasRoomAgain() {
+    void freesCapacityOnDelivery() {
         network.queueBytes(5);
         one.send(2, "12345");
-        await().until(() -> two.heard.size() == 1);
+        await().until(() -> two.received.size() == 1);
 
         one.send(2, "67890");
 
-        await().until(() -> two.heard.contains("n1: 67890"));
+        await().until(() -> two.received.contains("n1: 67890"));
     }
 
     @Test
@@ -278,7 +278,7 @@ class LocalNetworkFaultsTest {
     @ParameterizedTest(name = "{0} is refused")
     @DisplayName("takes probabilities from 0 to 1")
     @ValueSource(doubles = {-0.1, 1.1, Double.NaN})
-    void refusesWhatIsNoProbability(double probability) {
+    void refusesAnInvalidProbability(double probability) {
         assertThatIllegalArgumentException().isThrownBy(() -> network.loss(probability));
         assertThatIllegalArgumentException().isThrownBy(() -> network.duplication(probability));
     }

@@ -41,8 +41,8 @@ class LocalNetworkTest {
 
         IntStream.range(0, 1000).forEach(i -> one.send(2, lane, "" + i));
 
-        await().until(() -> two.heard.size() == 1000);
-        assertThat(two.heard)
+        await().until(() -> two.received.size() == 1000);
+        assertThat(two.received)
                 .isEqualTo(IntStream.range(0, 1000).mapToObj(i -> "n1: " + i).toList());
     }
 
@@ -79,20 +79,20 @@ class LocalNetworkTest {
     void keepsClustersApart() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
-        LocalServerProbe stranger = new LocalServerProbe(network, "invoices", 2);
-        LocalServerProbe otherStranger = new LocalServerProbe(network, "invoices", 1);
+        LocalServerProbe foreign = new LocalServerProbe(network, "invoices", 2);
+        LocalServerProbe otherForeign = new LocalServerProbe(network, "invoices", 1);
 
         one.send(2, "to orders");
-        otherStranger.send(2, "to invoices");
+        otherForeign.send(2, "to invoices");
 
-        await().until(() -> two.heard.size() + stranger.heard.size() == 2);
-        assertThat(two.heard).containsExactly("n1: to orders");
-        assertThat(stranger.heard).containsExactly("n1: to invoices");
+        await().until(() -> two.received.size() + foreign.received.size() == 2);
+        assertThat(two.received).containsExactly("n1: to orders");
+        assertThat(foreign.received).containsExactly("n1: to invoices");
     }
 
     @Test
     @DisplayName("drops what is sent to somebody who was not named as a member")
-    void dropsWhatIsForStrangers() {
+    void dropsFramesForNonMembers() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
         one.transport.members(List.of());
@@ -100,12 +100,12 @@ class LocalNetworkTest {
         one.send(2, "lost");
 
         assertThat(network.droppedFrames()).isEqualTo(1);
-        assertThat(two.heard).isEmpty();
+        assertThat(two.received).isEmpty();
     }
 
     @Test
     @DisplayName("drops what is sent before the transport is started")
-    void dropsWhatIsSentTooEarly() {
+    void dropsFramesBeforeStart() {
         Frame frame = new Frame(0, Lane.URGENT, List.of(ByteBuffer.allocate(1)));
 
         network.transport().send(NodeId.of(2), frame);
@@ -128,7 +128,7 @@ class LocalNetworkTest {
 
     @Test
     @DisplayName("tells the sender that a server is not there, but once only")
-    void tellsOnceThatAServerIsNotThere() {
+    void reportsAnAbsentServerOnce() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
 
@@ -136,13 +136,13 @@ class LocalNetworkTest {
         one.send(3, "lost, too");
         two.send(1, "after that");
 
-        await().until(() -> !one.heard.isEmpty());
+        await().until(() -> !one.received.isEmpty());
         assertThat(one.unreachable).containsExactly(NodeId.of(3));
     }
 
     @Test
     @DisplayName("tells the sender that a server is gone again, if it was there meanwhile")
-    void tellsAgainThatAServerIsGone() {
+    void reportsEachAbsence() {
         LocalServerProbe one = server(1);
         one.send(2, "lost");
         LocalServerProbe two = server(2);
@@ -156,7 +156,7 @@ class LocalNetworkTest {
 
     @Test
     @DisplayName("tells the others at once that a server is gone when it is closed, whether they send or not")
-    void tellsThatAServerIsClosed() {
+    void reportsAClosedServer() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
 
@@ -178,14 +178,14 @@ class LocalNetworkTest {
 
     @Test
     @DisplayName("takes a server back that was closed, as a new one")
-    void takesAServerBack() {
+    void acceptsARestartedServer() {
         LocalServerProbe one = server(1);
         server(2).transport.close();
         LocalServerProbe again = server(2);
 
         one.send(2, "welcome back");
 
-        await().until(() -> again.heard.contains("n1: welcome back"));
+        await().until(() -> again.received.contains("n1: welcome back"));
     }
 
     @Test
@@ -199,7 +199,7 @@ class LocalNetworkTest {
 
     @Test
     @DisplayName("takes no server once it is closed")
-    void takesNobodyOnceClosed() {
+    void refusesServersOnceClosed() {
         network.close();
 
         assertThatExceptionOfType(TransportException.class)

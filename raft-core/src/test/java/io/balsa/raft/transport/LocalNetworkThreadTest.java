@@ -77,18 +77,18 @@ class LocalNetworkThreadTest {
 
     @Test
     @DisplayName("is followed by another when servers come back")
-    void isFollowedByAnother() {
+    void restartsWithANewServer() {
         server(1).transport.close();
         LocalServerProbe one = server(1);
 
         server(2).send(1, "back again");
 
-        await().until(() -> one.heard.contains("n2: back again"));
+        await().until(() -> one.received.contains("n2: back again"));
     }
 
     @Test
     @DisplayName("goes on when a receiver throws")
-    void goesOnWhenAReceiverThrows() {
+    void survivesAThrowingReceiver() {
         LocalServerProbe one = server(1, it -> {
             throw new IllegalStateException("thrown by a test");
         });
@@ -97,20 +97,20 @@ class LocalNetworkThreadTest {
         two.send(1, "first");
         two.send(1, "second");
 
-        await().until(() -> one.heard.contains("n2: second"));
+        await().until(() -> one.received.contains("n2: second"));
     }
 
     @Test
     @DisplayName("goes on when a receiver interrupts it")
-    void goesOnWhenAReceiverInterrupts() {
+    void survivesAnInterrupt() {
         LocalServerProbe one = server(1, it -> Thread.currentThread().interrupt());
         LocalServerProbe two = server(2);
 
         two.send(1, "first");
-        await().until(() -> one.heard.size() == 1);
+        await().until(() -> one.received.size() == 1);
         two.send(1, "second");
 
-        await().until(() -> one.heard.contains("n2: second"));
+        await().until(() -> one.received.contains("n2: second"));
     }
 
     @Test
@@ -124,8 +124,8 @@ class LocalNetworkThreadTest {
         two.send(1, "second");
         two.send(3, "after that");
 
-        await().until(() -> !three.heard.isEmpty());
-        assertThat(one.heard).containsExactly("n2: first");
+        await().until(() -> !three.received.isEmpty());
+        assertThat(one.received).containsExactly("n2: first");
     }
 
     @Test
@@ -149,38 +149,38 @@ class LocalNetworkThreadTest {
         LocalServerProbe one = server(1, it -> {
             called.countDown();
             awaitUninterruptibly(mayReturn);
-            it.heard.add("returned");
+            it.received.add("returned");
         });
         server(2).send(1, "x");
         awaitUninterruptibly(called);
-        CompletableFuture<String> lastHeard = new CompletableFuture<>();
+        CompletableFuture<String> lastReceived = new CompletableFuture<>();
         Thread closing = new Thread(() -> {
             one.transport.close();
-            lastHeard.complete(one.heard.get(one.heard.size() - 1));
+            lastReceived.complete(one.received.get(one.received.size() - 1));
         });
 
         closing.start();
         await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         mayReturn.countDown();
 
-        assertThat(lastHeard.join()).isEqualTo("returned");
+        assertThat(lastReceived.join()).isEqualTo("returned");
     }
 
     @Test
     @DisplayName("calls no receiver after its transport was closed, whatever is on its way")
-    void callsNobodyAfterClosing() {
+    void callsNoReceiverAfterClose() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
         LocalServerProbe three = server(3);
-        Gate gate = new Gate(network);
+        DeliveryGate gate = new DeliveryGate(network);
         two.send(1, "on its way");
 
         one.transport.close();
         gate.open();
         two.send(3, "after that");
 
-        await().until(() -> !three.heard.isEmpty());
-        assertThat(one.heard).isEmpty();
+        await().until(() -> !three.received.isEmpty());
+        assertThat(one.received).isEmpty();
         assertThat(network.droppedFrames()).isEqualTo(1);
         assertThat(two.unreachable).containsExactly(NodeId.of(1));
     }

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 class LocalServerProbe implements Transport.Receiver {
 
     final Transport transport;
-    final List<String> heard = new CopyOnWriteArrayList<>();
+    final List<String> received = new CopyOnWriteArrayList<>();
     final List<NodeId> unreachable = new CopyOnWriteArrayList<>();
     final List<NodeId> gone = new CopyOnWriteArrayList<>();
 
@@ -40,7 +40,7 @@ class LocalServerProbe implements Transport.Receiver {
 
     @Override
     public void onFrame(NodeId from, int group, ByteBuffer payload) {
-        heard.add(from + ": " + UTF_8.decode(payload));
+        received.add(from + ": " + UTF_8.decode(payload));
     }
 
     @Override

@@ -15,10 +15,10 @@ import java.util.Optional;
 record ConnectionCheck(Optional<TlsLayer> tls, boolean plainAllowed) {
 
     /** Why he may not; empty if he may. */
-    Optional<String> objectionTo(HttpExchange exchange, NodeIdentity sender) {
+    Optional<String> refusalReason(HttpExchange exchange, NodeIdentity sender) {
         if (tls.isPresent()) {
             return exchange instanceof HttpsExchange secured
-                    ? tls.get().objectionToDialler(secured.getSSLSession(), sender.cluster(), sender.node())
+                    ? tls.get().clientRefusalReason(secured.getSSLSession(), sender.cluster(), sender.node())
                     : Optional.of("the client connected without TLS");
         }
         boolean here = exchange.getLocalAddress().getAddress().isLoopbackAddress();

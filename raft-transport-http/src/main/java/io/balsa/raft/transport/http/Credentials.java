@@ -29,7 +29,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param path our certificate and its issuers, up to and including the authority if we have its certificate
  * @param authorities decides whose certificates are accepted
  */
-record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, Authorities authorities) {
+record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier authorities) {
 
     /**
      * Checks that the parts fit, and orders the chain from our certificate upwards.
@@ -46,17 +46,17 @@ record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certifi
         }
         try {
             for (X509Certificate own : chain) {
-                if (fits(key, own.getPublicKey())) {
+                if (isKeyPair(key, own.getPublicKey())) {
                     List<X509Certificate> ordered = Stream.concat(pathOf(own, chain).stream(), chain.stream())
                             .distinct()
                             .toList();
                     List<X509Certificate> known =
                             Stream.concat(chain.stream(), authorities.stream()).toList();
-                    return new Credentials(key, ordered, pathOf(own, known), trusting(authorities));
+                    return new Credentials(key, ordered, pathOf(own, known), verifierFor(authorities));
                 }
             }
             throw new IOException(
-                    "the private key does not match the certificate of " + CertificateWords.subjectOf(chain.get(0)));
+                    "the private key does not match the certificate of " + CertificateText.subjectOf(chain.get(0)));
         } catch (GeneralSecurityException e) {
             throw new IOException("the certificate or its key cannot be used: " + e.getMessage(), e);
         }
@@ -88,27 +88,27 @@ record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certifi
         }
     }
 
-    private static boolean fits(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
+    private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(
                 switch (key.getAlgorithm()) {
                     case "EC" -> "SHA256withECDSA";
                     case "EdDSA", "Ed25519", "Ed448" -> key.getAlgorithm();
                     default -> "SHA256withRSA";
                 });
-        byte[] anything = {1, 2, 3};
+        byte[] sample = {1, 2, 3};
         signature.initSign(key);
-        signature.update(anything);
+        signature.update(sample);
         byte[] signed = signature.sign();
         try {
             signature.initVerify(publicKey);
-            signature.update(anything);
+            signature.update(sample);
             return signature.verify(signed);
         } catch (InvalidKeyException | SignatureException e) {
             return false; // of another algorithm or size
         }
     }
 
-    private static Authorities trusting(Collection<X509Certificate> authorities)
+    private static CertificateVerifier verifierFor(Collection<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -119,24 +119,24 @@ record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certifi
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
         for (TrustManager candidate : factory.getTrustManagers()) {
-            if (candidate instanceof X509ExtendedTrustManager usual) {
-                return new Trusted(usual);
+            if (candidate instanceof X509ExtendedTrustManager delegate) {
+                return new PkixVerifier(delegate);
             }
         }
         throw new GeneralSecurityException("this JDK has no X.509 trust manager");
     }
 
     /** The JDK's way: a path of valid certificates to an authority, and the name of the host that was dialled. */
-    private record Trusted(X509ExtendedTrustManager usual) implements Authorities {
+    private record PkixVerifier(X509ExtendedTrustManager delegate) implements CertificateVerifier {
 
         @Override
-        public void checkDialled(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-            usual.checkServerTrusted(chain, type, engine);
+        public void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+            delegate.checkServerTrusted(chain, type, engine);
         }
 
         @Override
-        public void checkDialler(X509Certificate[] chain, String type) throws CertificateException {
-            usual.checkClientTrusted(chain, type);
+        public void verifyClient(X509Certificate[] chain, String type) throws CertificateException {
+            delegate.checkClientTrusted(chain, type);
         }
     }
 }

@@ -30,10 +30,10 @@ final class DialFailure {
         if (cause instanceof HttpTimeoutException) {
             return TIMED_OUT;
         }
-        for (Throwable deeper = cause; deeper != null; deeper = deeper.getCause()) {
-            String words = ofCause(deeper);
-            if (!words.isEmpty()) {
-                return words;
+        for (Throwable nested = cause; nested != null; nested = nested.getCause()) {
+            String description = ofCause(nested);
+            if (!description.isEmpty()) {
+                return description;
             }
         }
         return cause instanceof IOException ? CLOSED : "the request failed: " + cause;
@@ -41,7 +41,7 @@ final class DialFailure {
 
     /** Empty if it says nothing by itself. */
     private static String ofCause(Throwable cause) {
-        String message = CertificateWords.printable(String.valueOf(cause.getMessage()));
+        String message = CertificateText.printable(String.valueOf(cause.getMessage()));
         if (cause instanceof CertificateException) {
             return "the peer is not trusted: " + message;
         }

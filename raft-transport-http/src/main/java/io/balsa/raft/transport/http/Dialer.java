@@ -47,7 +47,7 @@ final class Dialer {
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(options.connectTimeout())
                 .executor(new ClientExecutor(executor))
-                .sslContext(tls.map(TlsLayer::newContext).orElseGet(NoTls::new))
+                .sslContext(tls.map(TlsLayer::newContext).orElseGet(DisabledSslContext::new))
                 .sslParameters(TlsLayer.clientParameters());
         return new PeerClient(settings, executor);
     }
@@ -85,12 +85,12 @@ final class Dialer {
         return client.jdkClient();
     }
 
-    /** Asks to be let in; {@link #welcomedBy} reads the answer. */
+    /** Asks to be let in; {@link #grantedSession} reads the answer. */
     CompletableFuture<HttpResponse<Void>> hello(Address address, NodeId peer, StreamKind kind) {
         return client.send(() -> helloRequest(address, peer, kind).build());
     }
 
-    /** Asks whether a stream is still heard; {@link #isHeard} reads the answer. */
+    /** Asks whether a stream is still heard; {@link #isActive} reads the answer. */
     CompletableFuture<HttpResponse<Void>> probe(Address address, NodeId peer, StreamKind kind, long session) {
         return client.send(() -> helloRequest(address, peer, kind)
                 .header(Hello.SESSION, Hello.hex(session))
@@ -136,46 +136,46 @@ final class Dialer {
      *
      * @throws HelloRefusedException if it permits none
      */
-    long welcomedBy(HttpResponse<Void> answer, NodeId peer) throws HelloRefusedException {
-        Optional<String> objection = answer.sslSession().flatMap(session -> objectionTo(session, peer));
-        if (objection.isPresent()) {
-            throw new HelloRefusedException("the peer is not trusted: " + objection.get());
+    long grantedSession(HttpResponse<Void> response, NodeId peer) throws HelloRefusedException {
+        Optional<String> refusal = response.sslSession().flatMap(session -> refusalReason(session, peer));
+        if (refusal.isPresent()) {
+            throw new HelloRefusedException("the peer is not trusted: " + refusal.get());
         }
-        Optional<String> reason = answer.headers().firstValue(Hello.REASON);
-        if (answer.statusCode() != Hello.WELCOME) {
-            throw new HelloRefusedException(reason.map(CertificateWords::printable)
+        Optional<String> reason = response.headers().firstValue(Hello.REASON);
+        if (response.statusCode() != Hello.ACCEPTED) {
+            throw new HelloRefusedException(reason.map(CertificateText::printable)
                     .map(text -> "the peer rejected this node: " + text)
-                    .orElse("the peer is not a Raft server (HTTP status " + answer.statusCode() + ")"));
+                    .orElse("the peer is not a Raft server (HTTP status " + response.statusCode() + ")"));
         }
         try {
-            NodeId answering =
-                    Hello.parseNode(answer.headers().firstValue(Hello.NODE).orElse(""));
-            if (!answering.equals(peer)) {
-                throw new HelloRefusedException("this address belongs to " + answering);
+            NodeId responder =
+                    Hello.parseNode(response.headers().firstValue(Hello.NODE).orElse(""));
+            if (!responder.equals(peer)) {
+                throw new HelloRefusedException("this address belongs to " + responder);
             }
-            return Hello.parseHex(answer.headers().firstValue(Hello.SESSION).orElse(""));
+            return Hello.parseHex(response.headers().firstValue(Hello.SESSION).orElse(""));
         } catch (IllegalArgumentException e) {
             throw new HelloRefusedException("the peer is not a Raft server");
         }
     }
 
-    private Optional<String> objectionTo(SSLSession session, NodeId peer) {
-        return tls.flatMap(layer -> layer.objectionTo(session, self.cluster(), peer));
+    private Optional<String> refusalReason(SSLSession session, NodeId peer) {
+        return tls.flatMap(layer -> layer.refusalReason(session, self.cluster(), peer));
     }
 
     /** Whether this answer to a probe says that the stream is heard. */
-    static boolean isHeard(HttpResponse<Void> answer) {
-        return answer.statusCode() == Hello.WELCOME;
+    static boolean isActive(HttpResponse<Void> response) {
+        return response.statusCode() == Hello.ACCEPTED;
     }
 
     /** Why no answer came to a hello, for an operator. */
     String describe(Throwable failure) {
-        String words = DialFailure.describe(failure);
-        if (words.equals(DialFailure.CLOSED)) {
+        String description = DialFailure.describe(failure);
+        if (description.equals(DialFailure.CLOSED)) {
             return tls.isPresent()
                     ? DialFailure.NOT_ACCEPTED
                     : "the peer closed the connection without a response; it may require TLS";
         }
-        return words.equals(DialFailure.TIMED_OUT) && tls.isPresent() ? words + ", or has no TLS" : words;
+        return description.equals(DialFailure.TIMED_OUT) && tls.isPresent() ? description + ", or has no TLS" : description;
     }
 }

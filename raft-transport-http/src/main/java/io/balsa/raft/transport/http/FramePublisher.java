@@ -74,12 +74,12 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
      * calls but saves waking another thread; what is more than that is left to another.
      */
     void flush() {
-        if (demand.get() == 0 || !hasWork()) {
+        if (demand.get() == 0 || !hasPendingBytes()) {
             return; // the client's next request for more will find it
         }
         // A write by an interrupted thread would close the connection.
         if (Thread.currentThread().isInterrupted()) {
-            handOver(() -> drain(WITHOUT_LIMIT));
+            runOnExecutor(() -> drain(WITHOUT_LIMIT));
         } else {
             drain(FLUSHED_BUFFERS);
         }
@@ -96,7 +96,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
      */
     void finish() {
         finishing = true;
-        handOver(() -> drain(WITHOUT_LIMIT));
+        runOnExecutor(() -> drain(WITHOUT_LIMIT));
     }
 
     /** Sends nothing any more. */
@@ -128,11 +128,11 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         listener.onClosed();
     }
 
-    private boolean hasWork() {
+    private boolean hasPendingBytes() {
         return waitingBytes() > 0;
     }
 
-    private void handOver(Runnable work) {
+    private void runOnExecutor(Runnable work) {
         try {
             executor.execute(work);
         } catch (RejectedExecutionException e) {
@@ -152,8 +152,8 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         int seen = callsSeen;
         do {
             while (demand.get() > 0 && !closed.get()) {
-                if (buffersLeft <= 0 && (hasWork() || encoder.remainingBytes() > 0)) {
-                    handOver(() -> work(WITHOUT_LIMIT, calls.get()));
+                if (buffersLeft <= 0 && (hasPendingBytes() || encoder.remainingBytes() > 0)) {
+                    runOnExecutor(() -> work(WITHOUT_LIMIT, calls.get()));
                     return;
                 }
                 ByteBuffer buffer = nextBuffer();
@@ -193,14 +193,14 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     /** What waits, as far as it fits into a buffer; null if there is nothing to send. */
     private @Nullable ByteBuffer nextBuffer() {
         synchronized (queue) {
-            boolean goesOn = !finishing;
-            long bytes = encoder.remainingBytes() + (goesOn ? waitingBytes() : 0);
+            boolean takesNewFrames = !finishing;
+            long bytes = encoder.remainingBytes() + (takesNewFrames ? waitingBytes() : 0);
             if (bytes == 0) {
                 return null;
             }
             ByteBuffer out = buffers.next(bytes);
             boolean complete = encoder.remainingBytes() == 0 || encoder.writeRest(out);
-            if (complete && goesOn && writeKeepAlive(out)) {
+            if (complete && takesNewFrames && writeKeepAlive(out)) {
                 while (writeNext(out)) {}
             }
             encoder.finishRun(out);
@@ -209,14 +209,14 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     }
 
     private long waitingBytes() {
-        ByteBuffer mine = keepAlive.get();
-        return queue.bytes() + (mine == null ? 0 : mine.remaining() + WireFrame.OVERHEAD_BYTES);
+        ByteBuffer pending = keepAlive.get();
+        return queue.bytes() + (pending == null ? 0 : pending.remaining() + WireFrame.OVERHEAD_BYTES);
     }
 
     /** Returns false if it did not fit. */
     private boolean writeKeepAlive(ByteBuffer out) {
-        ByteBuffer mine = keepAlive.getAndSet(null);
-        return mine == null || encoder.write(FrameType.KEEP_ALIVE, 0, List.of(mine), mine.remaining(), out);
+        ByteBuffer pending = keepAlive.getAndSet(null);
+        return pending == null || encoder.write(FrameType.KEEP_ALIVE, 0, List.of(pending), pending.remaining(), out);
     }
 
     /** Returns false if there was no frame, or not all of it fitted. */

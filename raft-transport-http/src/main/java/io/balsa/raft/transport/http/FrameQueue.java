@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class FrameQueue {
 
     /** What waits in a lane. */
-    private interface Waiting {
+    private interface LaneQueue {
 
         boolean offer(Frame frame);
 
@@ -38,7 +38,7 @@ final class FrameQueue {
      * <p>What several threads write to is dear, so the pile is all that they do. Bytes are counted as TCP does, by their place in
      * the stream of all that was ever offered: the top of the pile knows where that ends. Places wrap around, differences do not.
      */
-    private static final class InOrder implements Waiting {
+    private static final class InOrder implements LaneQueue {
 
         private static final class Node {
             private final @Nullable Frame frame; // null at the bottom of the pile
@@ -55,14 +55,14 @@ final class FrameQueue {
          * A pile that was turned over. It has an object of its own, which is young as its nodes are: to refer to them from an
          * old object costs a memory barrier each time, by the rules of the collector.
          */
-        private static final class Turned {
+        private static final class Batch {
             private @Nullable Node oldest;
         }
 
         private final int maxBytes;
-        private final AtomicReference<Node> pile = new AtomicReference<>(new Node(null, 0));
+        private final AtomicReference<Node> stack = new AtomicReference<>(new Node(null, 0));
         private final AtomicInteger polledEnd = new AtomicInteger(); // written by whoever polls
-        private Turned turned = new Turned();
+        private Batch batch = new Batch();
 
         InOrder(int maxBytes) {
             this.maxBytes = maxBytes;
@@ -82,36 +82,36 @@ final class FrameQueue {
                 }
                 node.end = top.end + bytes;
                 node.next = top;
-            } while (!pile.compareAndSet(top, node));
+            } while (!stack.compareAndSet(top, node));
             return true;
         }
 
         @Override
         @Nullable
         public Frame poll() {
-            Node node = turned.oldest;
+            Node node = batch.oldest;
             if (node == null) {
                 if (top().frame == null) {
                     return null;
                 }
-                turned = turnOver();
-                node = Objects.requireNonNull(turned.oldest, "oldest");
+                batch = takeReversed();
+                node = Objects.requireNonNull(batch.oldest, "oldest");
             }
-            turned.oldest = node.next;
+            batch.oldest = node.next;
             polledEnd.setRelease(node.end);
             return node.frame;
         }
 
         private Node top() {
-            return Objects.requireNonNull(pile.get(), "the stack lost its sentinel");
+            return Objects.requireNonNull(stack.get(), "the stack lost its sentinel");
         }
 
-        private Turned turnOver() {
+        private Batch takeReversed() {
             Node top;
             do {
                 top = top();
-            } while (!pile.compareAndSet(top, new Node(null, top.end)));
-            Turned result = new Turned();
+            } while (!stack.compareAndSet(top, new Node(null, top.end)));
+            Batch result = new Batch();
             for (Node node = top; node != null && node.frame != null; ) {
                 Node below = node.next;
                 node.next = result.oldest;
@@ -128,7 +128,7 @@ final class FrameQueue {
         }
     }
 
-    private static final class NewestOfEachGroup implements Waiting {
+    private static final class NewestOfEachGroup implements LaneQueue {
         private final Map<Integer, Frame> newest = new ConcurrentHashMap<>();
         private final AtomicInteger bytes = new AtomicInteger();
 
@@ -163,28 +163,28 @@ final class FrameQueue {
         }
     }
 
-    private final Map<Lane, Waiting> lanes = new EnumMap<>(Lane.class);
-    private final Waiting[] byUrgency;
+    private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
+    private final LaneQueue[] byUrgency;
 
     /** A queue with these lanes only. */
     FrameQueue(Map<Lane, Integer> maxBytesByLane) {
         maxBytesByLane.forEach((lane, maxBytes) ->
                 lanes.put(lane, lane == Lane.HEARTBEAT ? new NewestOfEachGroup() : new InOrder(maxBytes)));
-        byUrgency = lanes.values().toArray(Waiting[]::new);
+        byUrgency = lanes.values().toArray(LaneQueue[]::new);
     }
 
     /** Puts a frame at the end of its lane, or tells that there is no room. */
     boolean offer(Frame frame) {
-        return waitingIn(frame.lane()).offer(frame);
+        return queueOf(frame.lane()).offer(frame);
     }
 
     /** Like {@link #bytes()}, for one lane. */
     long bytes(Lane lane) {
-        return waitingIn(lane).bytes();
+        return queueOf(lane).bytes();
     }
 
-    private Waiting waitingIn(Lane lane) {
-        Waiting waiting = lanes.get(lane);
+    private LaneQueue queueOf(Lane lane) {
+        LaneQueue waiting = lanes.get(lane);
         if (waiting == null) {
             throw new IllegalArgumentException("this stream has no lane " + lane);
         }
@@ -195,7 +195,7 @@ final class FrameQueue {
     @Nullable
     Frame poll() {
         assert Thread.holdsLock(this) : "another thread may poll as well";
-        for (Waiting lane : byUrgency) {
+        for (LaneQueue lane : byUrgency) {
             Frame frame = lane.poll();
             if (frame != null) {
                 return frame;
@@ -210,7 +210,7 @@ final class FrameQueue {
      */
     long bytes() {
         long sum = 0;
-        for (Waiting lane : byUrgency) {
+        for (LaneQueue lane : byUrgency) {
             sum += lane.bytes();
         }
         return sum;

@@ -63,10 +63,10 @@ final class FrameReader {
     /** Returns the first frame of the run whose header is in the buffer. */
     private WireFrame beginRun() throws IOException {
         int length = buffer.getInt(buffer.position());
-        int most = Math.max(WireFrame.LENGTH_BYTES + maxFrameBytes, WireFrame.MAX_RUN_BYTES);
-        if (length < 0 || length > most) {
+        int limit = Math.max(WireFrame.LENGTH_BYTES + maxFrameBytes, WireFrame.MAX_RUN_BYTES);
+        if (length < 0 || length > limit) {
             throw new FrameException("a run of frames announces " + Integer.toUnsignedString(length)
-                    + " bytes, but at most " + most + " are allowed");
+                    + " bytes, but at most " + limit + " are allowed");
         }
         int bytes = WireFrame.HEADER_BYTES + length + WireFrame.TRAILER_BYTES;
         crc.reset();

@@ -42,20 +42,20 @@ final class GatedReceiver implements Receiver {
 
     @Override
     public void onUnreachable(NodeId peer) {
-        tell(() -> receiver.onUnreachable(peer));
+        notifyIfOpen(() -> receiver.onUnreachable(peer));
     }
 
     @Override
     public void onGone(NodeId peer) {
-        tell(() -> receiver.onGone(peer));
+        notifyIfOpen(() -> receiver.onGone(peer));
     }
 
-    private void tell(Runnable news) {
+    private void notifyIfOpen(Runnable notification) {
         if (closed) {
             return;
         }
         try {
-            news.run();
+            notification.run();
         } catch (RuntimeException e) {
             LOG.error("{}: the frame receiver threw while handling a lost link", self, e);
         }

@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 record Hello(
         NodeIdentity sender,
-        Protocols protocols,
+        ProtocolRange protocols,
         NodeId receiver,
         StreamKind kind,
         long incarnation,
@@ -44,7 +44,7 @@ record Hello(
     /** In a refusal: why, in one sentence. */
     static final String REASON = "raft-reason";
 
-    static final int WELCOME = 204;
+    static final int ACCEPTED = 204;
     static final int MALFORMED = 400;
 
     /** Not 401, for then the client would look for a password. */
@@ -73,7 +73,7 @@ record Hello(
                         cluster, read(header, FROM, Hello::parseNode), read(header, STORE, Hello::parseHex)));
         return new Hello(
                 sender,
-                read(header, PROTOCOL, Protocols::parse),
+                read(header, PROTOCOL, ProtocolRange::parse),
                 read(header, TO, Hello::parseNode),
                 read(header, STREAM, label -> StreamKind.labelled(label).orElseThrow(IllegalArgumentException::new)),
                 read(header, INCARNATION, Hello::parseHex),

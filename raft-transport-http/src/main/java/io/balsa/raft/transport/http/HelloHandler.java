@@ -23,36 +23,36 @@ final class HelloHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     /** What a peer is told that asks for a stream which has ended here without its knowing. */
-    private static final String NOT_HEARD = "this session has no active stream";
+    private static final String NO_ACTIVE_STREAM = "this session has no active stream";
 
     /** What the JDK calls the thread that serves all requests if a server has no executor; one stream would occupy it. */
     private static final String DISPATCHER = "HTTP-Dispatcher";
 
     private final NodeIdentity self;
-    private final Protocols protocols;
+    private final ProtocolRange protocols;
     private final ConnectionCheck check;
     private final Sessions sessions;
     private final InboundStreams streams;
-    private final Consumer<Hello> welcomed;
+    private final Consumer<Hello> onAccepted;
     private final KnownStores stores = new KnownStores();
     private final RefusalLog refusals;
 
-    /** Tells {@code welcomed} who has been let in. */
+    /** Tells {@code onAccepted} who has been let in. */
     HelloHandler(
             NodeIdentity self,
-            Protocols protocols,
+            ProtocolRange protocols,
             ConnectionCheck check,
             RefusalLog refusals,
             Sessions sessions,
             InboundStreams streams,
-            Consumer<Hello> welcomed) {
+            Consumer<Hello> onAccepted) {
         this.self = self;
         this.protocols = protocols;
         this.check = check;
         this.refusals = refusals;
         this.sessions = sessions;
         this.streams = streams;
-        this.welcomed = welcomed;
+        this.onAccepted = onAccepted;
     }
 
     void handle(HttpExchange exchange) throws IOException {
@@ -68,23 +68,23 @@ final class HelloHandler {
                     "an unknown client at " + host);
             return;
         }
-        Optional<Refusal> refusal = judge(exchange, hello);
+        Optional<Refusal> refusal = validate(exchange, hello);
         if (refusal.isPresent()) {
             refuse(exchange, refusal.get(), "a peer claiming to be " + hello.sender());
         } else {
-            welcome(exchange, hello);
+            accept(exchange, hello);
         }
     }
 
-    private Optional<Refusal> judge(HttpExchange exchange, Hello hello) {
+    private Optional<Refusal> validate(HttpExchange exchange, Hello hello) {
         NodeIdentity sender = hello.sender();
         String reason = null;
         if (!exchange.getRequestMethod().equals("POST")) {
             return Optional.of(new Refusal(Hello.MALFORMED, "the handshake must use POST"));
         }
-        Optional<String> objection = check.objectionTo(exchange, sender);
-        if (objection.isPresent()) {
-            return objection.map(text -> new Refusal(Hello.FORBIDDEN, text));
+        Optional<String> unauthorized = check.refusalReason(exchange, sender);
+        if (unauthorized.isPresent()) {
+            return unauthorized.map(text -> new Refusal(Hello.FORBIDDEN, text));
         }
         if (Thread.currentThread().getName().equals(DISPATCHER)) {
             return Optional.of(new Refusal(Hello.UNAVAILABLE, "the host HTTP server has no executor; set one"));
@@ -95,33 +95,33 @@ final class HelloHandler {
             reason = "this server is " + self.node() + ", not " + hello.receiver();
         } else if (sender.node().equals(self.node())) {
             reason = "this server itself is " + self.node() + "; node ids must be unique";
-        } else if (streams.hasDouble(hello)) {
+        } else if (streams.hasDuplicateProcess(hello)) {
             reason = "another process with the id " + sender.node() + " is already connected";
         }
         if (reason != null) {
             return Optional.of(new Refusal(Hello.WRONG_PEER, reason));
         }
-        if (protocols.chosenWith(hello.protocols()).isEmpty()) {
+        if (protocols.highestCommon(hello.protocols()).isEmpty()) {
             return Optional.of(new Refusal(
                     Hello.WRONG_PROTOCOL,
                     "this server supports protocol versions " + protocols + ", not " + hello.protocols()));
         }
         return hello.session()
-                .filter(session -> !streams.isHeard(session))
-                .map(session -> new Refusal(Hello.WRONG_PEER, NOT_HEARD));
+                .filter(session -> !streams.isActive(session))
+                .map(session -> new Refusal(Hello.WRONG_PEER, NO_ACTIVE_STREAM));
     }
 
-    private void refuse(HttpExchange exchange, Refusal refusal, String whom) throws IOException {
-        if (refusal.reason().equals(NOT_HEARD)) {
-            LOG.debug("{}: {} must reconnect: {}", self.node(), whom, refusal.reason());
+    private void refuse(HttpExchange exchange, Refusal refusal, String client) throws IOException {
+        if (refusal.reason().equals(NO_ACTIVE_STREAM)) {
+            LOG.debug("{}: {} must reconnect: {}", self.node(), client, refusal.reason());
         } else {
-            refusals.refused(whom, refusal.reason());
+            refusals.refused(client, refusal.reason());
         }
         exchange.getResponseHeaders().set(Hello.REASON, refusal.reason());
-        RaftHandler.answer(exchange, refusal.status());
+        RaftHandler.respond(exchange, refusal.status());
     }
 
-    private void welcome(HttpExchange exchange, Hello hello) throws IOException {
+    private void accept(HttpExchange exchange, Hello hello) throws IOException {
         if (stores.replaces(hello.sender())) {
             LOG.warn(
                     "{}: {} reconnected with a different store and has lost its log and votes; it does not count toward a quorum until it catches up",
@@ -133,12 +133,12 @@ final class HelloHandler {
         headers.set(Hello.NODE, Long.toString(self.node().value()));
         headers.set(Hello.STORE, Hello.hex(self.storeId()));
         protocols
-                .chosenWith(hello.protocols())
+                .highestCommon(hello.protocols())
                 .ifPresent(chosen -> headers.set(Hello.PROTOCOL, Integer.toString(chosen)));
         if (hello.session().isEmpty()) {
             headers.set(Hello.SESSION, Hello.hex(sessions.open(hello)));
         }
-        welcomed.accept(hello); // first, so that the peer's first frame can be replied to
-        RaftHandler.answer(exchange, Hello.WELCOME);
+        onAccepted.accept(hello); // first, so that the peer's first frame can be replied to
+        RaftHandler.respond(exchange, Hello.ACCEPTED);
     }
 }

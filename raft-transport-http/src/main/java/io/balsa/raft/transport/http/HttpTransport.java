@@ -59,7 +59,7 @@ public final class HttpTransport implements Transport {
     private final HttpTransportOptions options;
     private volatile @Nullable RunningTransport running;
     private volatile @Nullable Address bound;
-    private @Nullable OwnServer server; // between bind and start
+    private @Nullable StandaloneServer server; // between bind and start
     private @Nullable TlsLayer tls;
     private boolean closed;
 
@@ -91,7 +91,7 @@ public final class HttpTransport implements Transport {
         } catch (IllegalArgumentException e) {
             throw new TransportException("Cannot listen: " + e.getMessage(), e);
         }
-        OwnServer listening = OwnServer.bind(wanted, tls(), options.security().plainAllowed());
+        StandaloneServer listening = StandaloneServer.bind(wanted, tls(), options.security().plainAllowed());
         server = listening;
         bound = listening.address();
     }
@@ -113,13 +113,13 @@ public final class HttpTransport implements Transport {
         Objects.requireNonNull(self, "self");
         Objects.requireNonNull(receiver, "receiver");
         bind();
-        Optional<OwnServer> listening = Optional.ofNullable(server);
+        Optional<StandaloneServer> listening = Optional.ofNullable(server);
         server = null;
         RunningTransport started;
         try {
             started = new RunningTransport(self, options, listening, tls(), receiver);
         } catch (RuntimeException | Error e) {
-            listening.ifPresent(OwnServer::stop);
+            listening.ifPresent(StandaloneServer::stop);
             throw e;
         }
         try {
@@ -230,7 +230,7 @@ public final class HttpTransport implements Transport {
             running = null;
             current.close();
         }
-        OwnServer unstarted = server;
+        StandaloneServer unstarted = server;
         if (unstarted != null) {
             server = null;
             unstarted.stop();
@@ -294,7 +294,7 @@ public final class HttpTransport implements Transport {
         private static final int MAX_QUEUE_BYTES = 1 << 30;
 
         private @Nullable String listen;
-        private Protocols protocols = Protocols.OURS;
+        private ProtocolRange protocols = ProtocolRange.SUPPORTED;
         private final Map<Lane, Integer> maxQueueBytes = new EnumMap<>(
                 Map.of(Lane.HEARTBEAT, 1 << 20, Lane.URGENT, 1 << 20, Lane.ENTRIES, 16 << 20, Lane.BULK, 16 << 20));
         private int maxFrameBytes = Frame.MAX_BYTES;
@@ -307,7 +307,7 @@ public final class HttpTransport implements Transport {
         private boolean mounted;
         private @Nullable Tls tls;
         private boolean plainAllowed;
-        private Duration lookEvery = Duration.ofSeconds(10);
+        private Duration checkInterval = Duration.ofSeconds(10);
 
         private Builder() {}
 
@@ -406,13 +406,13 @@ public final class HttpTransport implements Transport {
 
         /** For tests: the advertised protocol versions. */
         Builder protocols(int lowest, int highest) {
-            protocols = new Protocols(lowest, highest);
+            protocols = new ProtocolRange(lowest, highest);
             return this;
         }
 
         /** For tests: how often to look for new certificates. */
-        Builder lookForCertificatesEvery(Duration interval) {
-            lookEvery = checked(interval, "interval");
+        Builder certificateCheckInterval(Duration interval) {
+            checkInterval = checked(interval, "interval");
             return this;
         }
 
@@ -427,7 +427,7 @@ public final class HttpTransport implements Transport {
             }
             return new HttpTransport(new HttpTransportOptions(
                     Optional.ofNullable(listen),
-                    new HttpTransportOptions.Security(Optional.ofNullable(tls), plainAllowed, lookEvery),
+                    new HttpTransportOptions.Security(Optional.ofNullable(tls), plainAllowed, checkInterval),
                     protocols,
                     new HttpTransportOptions.Limits(Map.copyOf(maxQueueBytes), maxFrameBytes),
                     connectTimeout,

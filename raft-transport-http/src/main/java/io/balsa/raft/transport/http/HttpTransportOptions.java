@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 record HttpTransportOptions(
         Optional<String> listen,
         Security security,
-        Protocols protocols,
+        ProtocolRange protocols,
         Limits limits,
         Duration connectTimeout,
         Reconnect reconnect,
@@ -32,16 +32,16 @@ record HttpTransportOptions(
     private static final int KEEP_ALIVES_PER_SILENCE = 10;
 
     /** Who dials notices first: whoever is dialled takes this many times longer to give up a silent stream. */
-    private static final int INBOUND_PATIENCE = 3;
+    private static final int INBOUND_SILENCE_FACTOR = 3;
 
     /**
      * How servers prove who they are.
      *
      * @param tls empty if they do not
      * @param plainAllowed whether that is good enough for other machines
-     * @param lookEvery how often the files of certificates are looked at
+     * @param checkInterval how often the files of certificates are looked at
      */
-    record Security(Optional<Tls> tls, boolean plainAllowed, Duration lookEvery) {}
+    record Security(Optional<Tls> tls, boolean plainAllowed, Duration checkInterval) {}
 
     /**
      * What may be taken of memory.
@@ -66,7 +66,7 @@ record HttpTransportOptions(
 
     /** How long a stream that leads to us may be silent before we end it. */
     Duration inboundSilenceTimeout() {
-        return silenceTimeout.multipliedBy(INBOUND_PATIENCE);
+        return silenceTimeout.multipliedBy(INBOUND_SILENCE_FACTOR);
     }
 
     /** How long a hello and the opening of its stream may take, should the client fail to report their outcome. */

@@ -28,35 +28,35 @@ final class InboundStream {
         void onKeepAlive(NodeId from, KeepAlive keepAlive);
 
         /** The peer has ended a stream, and all that came on it has been delivered. */
-        void onLeft(NodeId from);
+        void onStreamClosed(NodeId from);
     }
 
     /** When the last keep-alive was sent, by the peer's clock, and when it came, by ours. */
-    private record Echo(long sentNanos, long cameNanos) {}
+    private record Echo(long sentNanos, long receivedNanos) {}
 
     /** Longer than a receiver that keeps its word ever needs for a frame. */
     private static final long MAX_DELIVERY_MILLIS = 200;
 
     private final Hello hello;
     private final long session;
-    private final BooleanSupplier allowed;
+    private final BooleanSupplier authorized;
     private final Thread reader = Thread.currentThread();
     private final ReentrantLock delivering = new ReentrantLock();
     private boolean finished;
-    private long cameBytes; // of the reader, since it last told
+    private long unreportedBytes; // of the reader, since it last told
     private volatile boolean ended;
-    private volatile long heardAtNanos = System.nanoTime();
+    private volatile long lastActivityNanos = System.nanoTime();
     private volatile Echo echo = new Echo(0, 0);
 
     /**
      * For the calling thread to {@link #read}.
      *
-     * @param allowed whether whoever has opened it may still do so
+     * @param authorized whether whoever has opened it may still do so
      */
-    InboundStream(Hello hello, long session, BooleanSupplier allowed) {
+    InboundStream(Hello hello, long session, BooleanSupplier authorized) {
         this.hello = hello;
         this.session = session;
-        this.allowed = allowed;
+        this.authorized = authorized;
     }
 
     Hello hello() {
@@ -71,23 +71,23 @@ final class InboundStream {
         return session;
     }
 
-    boolean isAllowed() {
-        return allowed.getAsBoolean();
+    boolean isAuthorized() {
+        return authorized.getAsBoolean();
     }
 
     /** What to tell the peer of this stream. */
-    KeepAlive.Heard heard() {
+    KeepAlive.Ack ack() {
         Echo last = echo;
-        return new KeepAlive.Heard(session, last.sentNanos, System.nanoTime() - last.cameNanos);
+        return new KeepAlive.Ack(session, last.sentNanos, System.nanoTime() - last.receivedNanos);
     }
 
     /** When the last bytes came, whatever they were: a large frame may take long to be complete. */
-    long heardAtNanos() {
-        return heardAtNanos;
+    long lastActivityNanos() {
+        return lastActivityNanos;
     }
 
-    void forgive() {
-        heardAtNanos = System.nanoTime();
+    void resetSilence() {
+        lastActivityNanos = System.nanoTime();
     }
 
     /**
@@ -96,7 +96,7 @@ final class InboundStream {
      * @throws IOException unless the stream ended between two runs of frames
      */
     void read(InputStream body, int maxFrameBytes, Listener listener, Receiver receiver) throws IOException {
-        FrameReader frames = new FrameReader(new HeardInputStream(body), maxFrameBytes);
+        FrameReader frames = new FrameReader(new CountingInputStream(body), maxFrameBytes);
         try {
             for (WireFrame next = frames.next(); next != null; next = frames.next()) {
                 deliver(next, frames, listener, receiver);
@@ -120,8 +120,8 @@ final class InboundStream {
             }
         } finally {
             delivering.unlock();
-            listener.onFrames(peer(), count, cameBytes);
-            cameBytes = 0;
+            listener.onFrames(peer(), count, unreportedBytes);
+            unreportedBytes = 0;
         }
     }
 
@@ -155,7 +155,7 @@ final class InboundStream {
     }
 
     /** Lets nothing more be delivered, but for what is being delivered just now. */
-    void announceEnd() {
+    void stopDelivery() {
         ended = true;
     }
 
@@ -180,17 +180,17 @@ final class InboundStream {
     }
 
     /** Notes when bytes come, and how many. */
-    private final class HeardInputStream extends FilterInputStream {
+    private final class CountingInputStream extends FilterInputStream {
 
-        HeardInputStream(InputStream in) {
+        CountingInputStream(InputStream in) {
             super(in);
         }
 
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
             int count = super.read(bytes, offset, length);
-            heardAtNanos = System.nanoTime();
-            cameBytes += Math.max(count, 0);
+            lastActivityNanos = System.nanoTime();
+            unreportedBytes += Math.max(count, 0);
             return count;
         }
     }

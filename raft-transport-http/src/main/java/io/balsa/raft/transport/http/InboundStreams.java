@@ -43,15 +43,15 @@ final class InboundStreams {
     }
 
     /** Whether something came on the stream of this session lately. */
-    boolean isHeard(long session) {
-        return any(stream -> stream.session() == session && isHeard(stream));
+    boolean isActive(long session) {
+        return any(stream -> stream.session() == session && isActive(stream));
     }
 
     /** Whether another process with the same id is talking to us right now, be it with the same store or another. */
-    boolean hasDouble(Hello hello) {
+    boolean hasDuplicateProcess(Hello hello) {
         return any(stream -> stream.peer().equals(hello.sender().node())
                 && stream.hello().incarnation() != hello.incarnation()
-                && isHeard(stream));
+                && isActive(stream));
     }
 
     /** What to tell a peer now. */
@@ -59,31 +59,31 @@ final class InboundStreams {
         return new KeepAlive(
                 System.nanoTime(),
                 current.values().stream()
-                        .filter(stream -> stream.peer().equals(peer) && isHeard(stream))
-                        .map(InboundStream::heard)
+                        .filter(stream -> stream.peer().equals(peer) && isActive(stream))
+                        .map(InboundStream::ack)
                         .toList());
     }
 
     /** Ends those of peers whose certificates are not good enough any more. */
-    void endNotAllowed() {
-        current.values().stream().filter(stream -> !stream.isAllowed()).forEach(InboundStream::end);
+    void endUnauthorized() {
+        current.values().stream().filter(stream -> !stream.isAuthorized()).forEach(InboundStream::end);
     }
 
     /** Ends those that nothing has come on since before then. */
     void endSilentSince(long nanos) {
         current.values().stream()
-                .filter(stream -> stream.heardAtNanos() - nanos < 0)
+                .filter(stream -> stream.lastActivityNanos() - nanos < 0)
                 .forEach(InboundStream::end);
     }
 
-    void forgive() {
-        current.values().forEach(InboundStream::forgive);
+    void resetSilence() {
+        current.values().forEach(InboundStream::resetSilence);
     }
 
     /** Ends all, for good. */
     void close() {
         closed = true;
-        current.values().forEach(InboundStream::announceEnd); // first all of them, then one waits for each
+        current.values().forEach(InboundStream::stopDelivery); // first all of them, then one waits for each
         current.values().forEach(InboundStream::end);
     }
 
@@ -91,8 +91,8 @@ final class InboundStreams {
         return current.values().stream().anyMatch(condition);
     }
 
-    private boolean isHeard(InboundStream stream) {
-        return System.nanoTime() - stream.heardAtNanos() <= silenceNanos;
+    private boolean isActive(InboundStream stream) {
+        return System.nanoTime() - stream.lastActivityNanos() <= silenceNanos;
     }
 
     private static String keyOf(InboundStream stream) {

@@ -10,9 +10,9 @@ import java.util.List;
  * body has ended.
  *
  * @param sentNanos by the clock of the sender; means nothing to anybody else, who only repeats it
- * @param heard the streams that lead to the sender
+ * @param acks the streams that lead to the sender
  */
-record KeepAlive(long sentNanos, List<Heard> heard) {
+record KeepAlive(long sentNanos, List<Ack> acks) {
 
     /**
      * A stream that has been heard.
@@ -21,14 +21,14 @@ record KeepAlive(long sentNanos, List<Heard> heard) {
      * @param echoNanos what the last keep-alive on it said in {@link KeepAlive#sentNanos}; 0 if there was none
      * @param heldNanos how long ago that one came, so that the round trip can be told from the time between two of them
      */
-    record Heard(long session, long echoNanos, long heldNanos) {}
+    record Ack(long session, long echoNanos, long heldNanos) {}
 
     private static final int BYTES_EACH = 3 * Long.BYTES;
 
     ByteBuffer encode() {
-        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + BYTES_EACH * heard.size());
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + BYTES_EACH * acks.size());
         out.putLong(sentNanos);
-        for (Heard stream : heard) {
+        for (Ack stream : acks) {
             out.putLong(stream.session).putLong(stream.echoNanos).putLong(stream.heldNanos);
         }
         return out.flip();
@@ -45,10 +45,10 @@ record KeepAlive(long sentNanos, List<Heard> heard) {
             throw new FrameException("malformed keep-alive of " + in.remaining() + " bytes");
         }
         long sentNanos = in.getLong();
-        List<Heard> heard = new ArrayList<>(in.remaining() / BYTES_EACH);
+        List<Ack> acks = new ArrayList<>(in.remaining() / BYTES_EACH);
         while (in.hasRemaining()) {
-            heard.add(new Heard(in.getLong(), in.getLong(), in.getLong()));
+            acks.add(new Ack(in.getLong(), in.getLong(), in.getLong()));
         }
-        return new KeepAlive(sentNanos, heard);
+        return new KeepAlive(sentNanos, acks);
     }
 }

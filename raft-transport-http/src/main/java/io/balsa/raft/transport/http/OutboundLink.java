@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * One of our streams to a peer, which is dialled again for ever: hello, then stream, then a wait.
  *
  * <p><b>Threads.</b> Everything that changes the link happens on the transport's timer thread, one thing after the other.
- * {@link #send}, {@link #flush} and {@link #heard} may be called by any thread and never wait.
+ * {@link #send}, {@link #flush} and {@link #acknowledge} may be called by any thread and never wait.
  */
 final class OutboundLink {
 
@@ -39,7 +39,7 @@ final class OutboundLink {
     /** One dial, and the stream that came of it. */
     private final class Attempt implements FramePublisher.Listener {
         private final FramePublisher publisher =
-                new FramePublisher(queue, parts.newSendBuffers(), counters, parts.executor(), this);
+                new FramePublisher(queue, services.newSendBuffers(), counters, services.executor(), this);
         private @Nullable CompletableFuture<HttpResponse<Void>> request;
         private Optional<Long> successor = Optional.empty(); // the session that follows when this one has been read
         private boolean probing;
@@ -72,19 +72,19 @@ final class OutboundLink {
 
     private final NodeId peer;
     private final StreamKind kind;
-    private final LinkParts parts;
+    private final LinkServices services;
     private final ScheduledExecutorService timer;
-    private final LossReport losses;
+    private final PeerLossDetector losses;
     private final LinkCounters counters;
     private final FrameQueue queue;
     private final Backoff backoff;
-    private final AtomicBoolean woken = new AtomicBoolean();
+    private final AtomicBoolean dialRequested = new AtomicBoolean();
 
     private volatile Address address;
     private volatile Phase phase;
     private volatile @Nullable FramePublisher open;
     private volatile long session;
-    private volatile long heardAtNanos;
+    private volatile long lastActivityNanos;
     private volatile boolean confirmed;
     private volatile Optional<String> problem = Optional.empty();
 
@@ -93,16 +93,16 @@ final class OutboundLink {
     private boolean outdated; // the stream was made with a certificate that we have replaced
     private @Nullable ScheduledFuture<?> redial;
 
-    OutboundLink(NodeId peer, Address address, StreamKind kind, LinkParts parts, LinkCounters counters) {
+    OutboundLink(NodeId peer, Address address, StreamKind kind, LinkServices services, LinkCounters counters) {
         this.peer = peer;
         this.address = address;
         this.kind = kind;
-        this.parts = parts;
-        this.timer = parts.timer();
-        this.losses = new LossReport(peer, parts);
+        this.services = services;
+        this.timer = services.timer();
+        this.losses = new PeerLossDetector(peer, services);
         this.counters = counters;
-        this.queue = parts.newQueue(kind);
-        this.backoff = parts.newBackoff();
+        this.queue = services.newQueue(kind);
+        this.backoff = services.newBackoff();
         this.phase = kind == StreamKind.MAIN ? Phase.DIALLING : Phase.IDLE;
     }
 
@@ -119,7 +119,7 @@ final class OutboundLink {
             counters.droppedNoLink();
         } else if (!queue.offer(frame)) {
             counters.droppedQueueFull();
-        } else if (now == Phase.IDLE && woken.compareAndSet(false, true)) {
+        } else if (now == Phase.IDLE && dialRequested.compareAndSet(false, true)) {
             timer.execute(this::dialIfIdle);
         }
     }
@@ -160,7 +160,7 @@ final class OutboundLink {
     void moveTo(Address newAddress) {
         if (!newAddress.equals(address)) {
             address = newAddress;
-            hurry();
+            redialSoon();
         }
     }
 
@@ -175,7 +175,7 @@ final class OutboundLink {
     }
 
     /** The peer has a reason to be reachable now: dials soon, however long we meant to wait. */
-    void hurry() {
+    void redialSoon() {
         timer.execute(() -> {
             if (phase == Phase.WAITING && redial != null && redial.cancel(false)) {
                 backoff.reset();
@@ -185,42 +185,42 @@ final class OutboundLink {
     }
 
     /** The peer says that it has heard this session: whether it is ours. */
-    boolean heard(long heardSession) {
-        if (heardSession != session || phase != Phase.OPEN) {
+    boolean acknowledge(long ackedSession) {
+        if (ackedSession != session || phase != Phase.OPEN) {
             return false;
         }
-        heardAtNanos = System.nanoTime();
+        lastActivityNanos = System.nanoTime();
         confirmed = true;
         return true;
     }
 
     /** The peer has ended a stream to us: perhaps it is no more. */
-    void left() {
-        timer.execute(() -> losses.left(lastKnownAddress()));
+    void inboundClosed() {
+        timer.execute(() -> losses.inboundClosed(lastKnownAddress()));
     }
 
     /** On the timer thread, a few times in each silence timeout: shows that we live, and judges whether we are heard. */
-    void beat(ByteBuffer keepAlive) {
+    void tick(ByteBuffer keepAlive) {
         Attempt current = attempt;
         if (current == null) {
             return;
         }
         if (phase != Phase.OPEN) {
             if (System.nanoTime() - current.startedNanos
-                    > parts.options().dialTimeout().toNanos()) {
+                    > services.options().dialTimeout().toNanos()) {
                 failed(current, DialFailure.TIMED_OUT);
             }
             return;
         }
         current.publisher.keepAlive(keepAlive);
-        long silentNanos = System.nanoTime() - heardAtNanos;
-        long limitNanos = parts.silenceTimeout().toNanos();
+        long silentNanos = System.nanoTime() - lastActivityNanos;
+        long limitNanos = services.silenceTimeout().toNanos();
         if (silentNanos > limitNanos) {
-            failed(current, losses.ofSilence());
+            failed(current, losses.timedOut());
         } else if (silentNanos > limitNanos / 2) {
             probe(current);
         } else if (confirmed) {
-            cameUp();
+            onConfirmed();
         }
     }
 
@@ -239,15 +239,15 @@ final class OutboundLink {
         if (!outdated || old == null || phase != Phase.OPEN || old.successor.isPresent()) {
             return; // the next dial will show the new certificate
         }
-        onTimer(parts.dialer().hello(old.target, peer, kind), (answer, failure) -> {
+        onTimer(services.dialer().hello(old.target, peer, kind), (response, failure) -> {
             if (attempt != old) {
                 return;
             }
             try {
                 if (failure != null) {
-                    throw new HelloRefusedException(parts.dialer().describe(failure));
+                    throw new HelloRefusedException(services.dialer().describe(failure));
                 }
-                old.successor = Optional.of(parts.dialer().welcomedBy(answer, peer));
+                old.successor = Optional.of(services.dialer().grantedSession(response, peer));
                 old.publisher.finish();
             } catch (HelloRefusedException e) {
                 warn("keeping the old connection to", "cannot connect with the new certificate: " + e.getMessage());
@@ -256,8 +256,8 @@ final class OutboundLink {
     }
 
     /** On the timer thread, after this process has slept: nobody is to be blamed for our own silence. */
-    void forgive() {
-        heardAtNanos = System.nanoTime();
+    void resetSilence() {
+        lastActivityNanos = System.nanoTime();
     }
 
     /** On the timer thread, or after its end: sends no more. */
@@ -273,7 +273,7 @@ final class OutboundLink {
     }
 
     private void dialIfIdle() {
-        woken.set(false);
+        dialRequested.set(false);
         if (phase == Phase.IDLE) {
             dial();
         }
@@ -283,27 +283,27 @@ final class OutboundLink {
         if (phase == Phase.ENDED) {
             return;
         }
-        Attempt started = new Attempt(parts.addressOf(peer).orElse(address));
+        Attempt started = new Attempt(services.addressOf(peer).orElse(address));
         address = started.target;
         attempt = started;
         phase = Phase.DIALLING;
-        CompletableFuture<HttpResponse<Void>> hello = parts.dialer().hello(started.target, peer, kind);
+        CompletableFuture<HttpResponse<Void>> hello = services.dialer().hello(started.target, peer, kind);
         started.request = hello;
-        onTimer(hello, (answer, failure) -> {
+        onTimer(hello, (response, failure) -> {
             if (failure != null) {
-                failed(started, parts.dialer().describe(failure));
+                failed(started, services.dialer().describe(failure));
             } else {
-                answered(started, answer);
+                onHelloResponse(started, response);
             }
         });
     }
 
-    private void answered(Attempt current, HttpResponse<Void> answer) {
+    private void onHelloResponse(Attempt current, HttpResponse<Void> response) {
         if (attempt != current) {
             return;
         }
         try {
-            session = parts.dialer().welcomedBy(answer, peer);
+            session = services.dialer().grantedSession(response, peer);
         } catch (HelloRefusedException e) {
             failed(current, String.valueOf(e.getMessage()));
             return;
@@ -313,12 +313,12 @@ final class OutboundLink {
 
     private void openStream(Attempt current) {
         CompletableFuture<HttpResponse<Void>> stream =
-                parts.dialer().stream(current.target, peer, session, current.publisher);
+                services.dialer().stream(current.target, peer, session, current.publisher);
         current.request = stream;
         outdated = false;
         onTimer(
                 stream,
-                (answer, failure) ->
+                (response, failure) ->
                         ended(current, failure == null ? "the peer ended the stream" : DialFailure.describe(failure)));
     }
 
@@ -338,14 +338,14 @@ final class OutboundLink {
     @SuppressWarnings("FutureReturnValueIgnored")
     private void onTimer(
             CompletableFuture<HttpResponse<Void>> request, BiConsumer<HttpResponse<Void>, @Nullable Throwable> action) {
-        request.whenComplete((answer, failure) -> timer.execute(() -> action.accept(answer, failure)));
+        request.whenComplete((response, failure) -> timer.execute(() -> action.accept(response, failure)));
     }
 
     private void opened(Attempt current) {
         if (attempt != current) {
             return;
         }
-        heardAtNanos = System.nanoTime();
+        lastActivityNanos = System.nanoTime();
         confirmed = false;
         reached = current.target;
         phase = Phase.OPEN;
@@ -354,7 +354,7 @@ final class OutboundLink {
             counters.connected();
             losses.opened();
         }
-        current.publisher.keepAlive(parts.keepAliveFor(peer));
+        current.publisher.keepAlive(services.keepAliveFor(peer));
     }
 
     /** The cheap proof has failed to come: the peer may not know us yet, or its own link to us may be down. So we ask. */
@@ -363,19 +363,19 @@ final class OutboundLink {
             return;
         }
         current.probing = true;
-        long asked = session;
-        onTimer(parts.dialer().probe(current.target, peer, kind, asked), (answer, failure) -> {
+        long probed = session;
+        onTimer(services.dialer().probe(current.target, peer, kind, probed), (response, failure) -> {
             current.probing = false;
-            if (failure == null && Dialer.isHeard(answer)) {
-                heard(asked);
+            if (failure == null && Dialer.isActive(response)) {
+                acknowledge(probed);
             }
         });
     }
 
-    private void cameUp() {
+    private void onConfirmed() {
         backoff.reset();
-        if (parts.transitions().isNews(subject(), "")) {
-            LOG.info("{}: connected to {} at {} ({} stream)", parts.self().node(), peer, address, kind.label());
+        if (services.logged().hasChanged(subject(), "")) {
+            LOG.info("{}: connected to {} at {} ({} stream)", services.self().node(), peer, address, kind.label());
         }
     }
 
@@ -384,7 +384,7 @@ final class OutboundLink {
             return;
         }
         if (phase != Phase.OPEN || !confirmed) {
-            parts.addresses().failed(peer, current.target.toString());
+            services.addresses().failed(peer, current.target.toString());
         }
         drop(current);
         phase = Phase.WAITING;
@@ -400,16 +400,16 @@ final class OutboundLink {
     }
 
     private void warn(String what, String reason) {
-        if (parts.transitions().isNews(subject(), reason)) {
-            LOG.warn("{}: {} {} at {} ({} stream): {}", parts.self().node(), what, peer, address, kind.label(), reason);
+        if (services.logged().hasChanged(subject(), reason)) {
+            LOG.warn("{}: {} {} at {} ({} stream): {}", services.self().node(), what, peer, address, kind.label(), reason);
         }
     }
 
     private void redialLater() {
-        redial = timer.schedule(this::waited, backoff.nextNanos(), TimeUnit.NANOSECONDS);
+        redial = timer.schedule(this::onBackoffElapsed, backoff.nextNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void waited() {
+    private void onBackoffElapsed() {
         if (phase == Phase.WAITING) {
             if (kind == StreamKind.MAIN) {
                 dial();

@@ -13,13 +13,13 @@ final class PeerLink {
     private final LinkCounters counters = new LinkCounters();
     private final OutboundLink main;
     private final OutboundLink bulk;
-    private long framesAtLastLook = -1; // of the timer thread
+    private long framesAtLastCheck = -1; // of the timer thread
 
-    PeerLink(NodeId peer, Address address, LinkParts parts) {
+    PeerLink(NodeId peer, Address address, LinkServices services) {
         this.peer = peer;
-        this.maxFrameBytes = parts.options().limits().frameBytes();
-        this.main = new OutboundLink(peer, address, StreamKind.MAIN, parts, counters);
-        this.bulk = new OutboundLink(peer, address, StreamKind.BULK, parts, counters);
+        this.maxFrameBytes = services.options().limits().frameBytes();
+        this.main = new OutboundLink(peer, address, StreamKind.MAIN, services, counters);
+        this.bulk = new OutboundLink(peer, address, StreamKind.BULK, services, counters);
     }
 
     void start() {
@@ -60,19 +60,19 @@ final class PeerLink {
 
     /** On the timer thread: whether a frame was sent or dropped since the last call. */
     boolean wasUsed() {
-        long before = framesAtLastLook;
-        framesAtLastLook = counters.sent().frames() + counters.dropped().total();
-        return framesAtLastLook != before;
+        long before = framesAtLastCheck;
+        framesAtLastCheck = counters.sent().frames() + counters.dropped().total();
+        return framesAtLastCheck != before;
     }
 
-    void hurry() {
-        main.hurry();
-        bulk.hurry();
+    void redialSoon() {
+        main.redialSoon();
+        bulk.redialSoon();
     }
 
-    void beat(ByteBuffer keepAlive) {
-        main.beat(keepAlive);
-        bulk.beat(keepAlive);
+    void tick(ByteBuffer keepAlive) {
+        main.tick(keepAlive);
+        bulk.tick(keepAlive);
     }
 
     void renew() {
@@ -85,9 +85,9 @@ final class PeerLink {
         bulk.retryRenewal();
     }
 
-    void forgive() {
-        main.forgive();
-        bulk.forgive();
+    void resetSilence() {
+        main.resetSilence();
+        bulk.resetSilence();
     }
 
     void end() {
@@ -101,18 +101,18 @@ final class PeerLink {
     }
 
     /** The peer tells which of our streams it hears. */
-    void heard(KeepAlive keepAlive) {
-        for (KeepAlive.Heard stream : keepAlive.heard()) {
-            if (main.heard(stream.session()) && stream.echoNanos() != 0) {
+    void acknowledge(KeepAlive keepAlive) {
+        for (KeepAlive.Ack stream : keepAlive.acks()) {
+            if (main.acknowledge(stream.session()) && stream.echoNanos() != 0) {
                 counters.roundTrip(System.nanoTime() - stream.echoNanos() - stream.heldNanos());
             }
-            bulk.heard(stream.session());
+            bulk.acknowledge(stream.session());
         }
     }
 
     /** The peer has ended a stream to us. */
-    void left() {
-        main.left();
+    void inboundClosed() {
+        main.inboundClosed();
     }
 
     LinkStatus status() {

@@ -29,7 +29,7 @@ final class PeerLinks implements InboundStream.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
-    private final LinkParts parts;
+    private final LinkServices services;
     private final NodeId self;
     private final AddressBook addresses;
     private final LongAdder framesWithoutAddress = new LongAdder();
@@ -37,10 +37,10 @@ final class PeerLinks implements InboundStream.Listener {
     private final Set<PeerLink> leaving = ConcurrentHashMap.newKeySet();
     private volatile PeerLink[] flushed = {};
 
-    PeerLinks(LinkParts parts) {
-        this.parts = parts;
-        this.self = parts.self().node();
-        this.addresses = parts.addresses();
+    PeerLinks(LinkServices services) {
+        this.services = services;
+        this.self = services.self().node();
+        this.addresses = services.addresses();
     }
 
     synchronized void members(Collection<Member> peers) {
@@ -51,15 +51,15 @@ final class PeerLinks implements InboundStream.Listener {
         List<NodeId> before =
                 links.keySet().stream().filter(addresses::isMember).toList();
         addresses.members(usable);
-        removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : isForgotten(peer));
-        usable.forEach(peer -> parts.addressOf(peer.id()).ifPresent(address -> admit(peer.id(), address)));
+        removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : hasNoAddress(peer));
+        usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> admit(peer.id(), address)));
     }
 
     /** A member whose new address is unusable keeps the one it had. */
     private Optional<String> usableAddressOf(Member peer) {
         try {
             return Optional.of(
-                    Address.ofPeer(peer.address(), parts.options().security()).toString());
+                    Address.ofPeer(peer.address(), services.options().security()).toString());
         } catch (IllegalArgumentException e) {
             LOG.warn("{}: cannot send to {}: {}", self, peer.id(), e.getMessage());
             return addresses.addressOf(peer.id());
@@ -67,8 +67,8 @@ final class PeerLinks implements InboundStream.Listener {
     }
 
     private void admit(NodeId peer, Address address) {
-        if (parts.dialer().encrypts() && !links.containsKey(peer)) {
-            parts.executor().execute(() -> NameService.tryOut(self, address));
+        if (services.dialer().encrypts() && !links.containsKey(peer)) {
+            services.executor().execute(() -> ReverseDnsCheck.warnIfSlow(self, address));
         }
         linkTo(peer, address).moveTo(address);
     }
@@ -76,7 +76,7 @@ final class PeerLinks implements InboundStream.Listener {
     private synchronized PeerLink linkTo(NodeId peer, Address address) {
         PeerLink link = links.get(peer);
         if (link == null) {
-            link = new PeerLink(peer, address, parts);
+            link = new PeerLink(peer, address, services);
             links.put(peer, link);
             flushed = links.values().toArray(PeerLink[]::new);
             link.start();
@@ -85,29 +85,29 @@ final class PeerLinks implements InboundStream.Listener {
     }
 
     /** Called for each hello and probe that passed authentication. */
-    void welcomed(Hello hello) {
+    void onAccepted(Hello hello) {
         NodeId peer = hello.sender().node();
         hello.address().ifPresent(address -> learn(peer, address));
-        ifLinked(peer, PeerLink::hurry);
+        ifLinked(peer, PeerLink::redialSoon);
     }
 
     private synchronized void learn(NodeId peer, String advertised) {
-        Optional<Address> before = parts.addressOf(peer);
+        Optional<Address> before = services.addressOf(peer);
         try {
             addresses.learn(
-                    peer, Address.ofPeer(advertised, parts.options().security()).toString());
+                    peer, Address.ofPeer(advertised, services.options().security()).toString());
         } catch (IllegalArgumentException e) {
-            LOG.debug("{}: ignoring the invalid address of {}: {}", self, peer, CertificateWords.printable(advertised));
+            LOG.debug("{}: ignoring the invalid address of {}: {}", self, peer, CertificateText.printable(advertised));
             return;
         }
         if (before.isEmpty()) {
-            removeIf(this::isForgotten);
-        } else if (!before.equals(parts.addressOf(peer))) {
+            removeIf(this::hasNoAddress);
+        } else if (!before.equals(services.addressOf(peer))) {
             ifLinked(peer, link -> link.abandon(before.get()));
         }
     }
 
-    private boolean isForgotten(NodeId peer) {
+    private boolean hasNoAddress(NodeId peer) {
         return addresses.addressOf(peer).isEmpty();
     }
 
@@ -122,7 +122,7 @@ final class PeerLinks implements InboundStream.Listener {
             if (condition.test(peer)) {
                 leaving.add(link);
                 links.remove(peer);
-                parts.timer().execute(() -> {
+                services.timer().execute(() -> {
                     link.end();
                     leaving.remove(link);
                 });
@@ -136,7 +136,7 @@ final class PeerLinks implements InboundStream.Listener {
         if (link != null) {
             link.send(frame);
         } else {
-            parts.addressOf(to)
+            services.addressOf(to)
                     .ifPresentOrElse(address -> linkTo(to, address).send(frame), framesWithoutAddress::increment);
         }
     }
@@ -153,8 +153,8 @@ final class PeerLinks implements InboundStream.Listener {
     }
 
     /** On the timer thread: sends keep-alives and checks for silence. */
-    void beat() {
-        links.forEach((peer, link) -> link.beat(parts.keepAliveFor(peer)));
+    void tick() {
+        links.forEach((peer, link) -> link.tick(services.keepAliveFor(peer)));
     }
 
     void forEach(Consumer<PeerLink> action) {
@@ -190,12 +190,12 @@ final class PeerLinks implements InboundStream.Listener {
 
     @Override
     public void onKeepAlive(NodeId from, KeepAlive keepAlive) {
-        ifLinked(from, link -> link.heard(keepAlive));
+        ifLinked(from, link -> link.acknowledge(keepAlive));
     }
 
     @Override
-    public void onLeft(NodeId from) {
-        ifLinked(from, PeerLink::left);
+    public void onStreamClosed(NodeId from) {
+        ifLinked(from, PeerLink::inboundClosed);
     }
 
     private void ifLinked(NodeId peer, Consumer<PeerLink> action) {

@@ -16,7 +16,7 @@ record RaftHandler(HelloHandler hello, StreamHandler stream) implements HttpHand
     /** What there is while no transport runs. */
     static final HttpHandler UNAVAILABLE = exchange -> {
         exchange.getResponseHeaders().set(Hello.REASON, "this server has not been started yet, or is closed");
-        answer(exchange, Hello.UNAVAILABLE);
+        respond(exchange, Hello.UNAVAILABLE);
     };
 
     private static final int NOT_FOUND = 404;
@@ -28,12 +28,12 @@ record RaftHandler(HelloHandler hello, StreamHandler stream) implements HttpHand
         switch (target.toString().startsWith("//") ? "" : target.getPath()) {
             case Hello.PATH -> hello.handle(exchange);
             case StreamHandler.PATH -> stream.handle(exchange);
-            default -> answer(exchange, NOT_FOUND);
+            default -> respond(exchange, NOT_FOUND);
         }
     }
 
     /** An answer without a body, which is one packet. */
-    static void answer(HttpExchange exchange, int status) throws IOException {
+    static void respond(HttpExchange exchange, int status) throws IOException {
         try (exchange) {
             exchange.sendResponseHeaders(status, -1);
         }

@@ -16,50 +16,50 @@ import org.slf4j.LoggerFactory;
 final class RefusalLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
-    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long NANOS_PER_LINE = TimeUnit.SECONDS.toNanos(10);
-    private static final int LINES_AT_ONCE = 20;
+    private static final int BURST_LINES = 20;
     private static final int MAX_SUBJECTS = 256;
 
     private final NodeId self;
-    private final Map<String, Long> saidAtNanos = new LinkedHashMap<>();
-    private long freeAtNanos; // lines are paid for in advance, by time
-    private long unsaid;
+    private final Map<String, Long> loggedAtNanos = new LinkedHashMap<>();
+    private long nextLineAtNanos; // lines are paid for in advance, by time
+    private long suppressed;
 
     RefusalLog(NodeId self) {
         this.self = self;
-        this.freeAtNanos = System.nanoTime() - LINES_AT_ONCE * NANOS_PER_LINE;
+        this.nextLineAtNanos = System.nanoTime() - BURST_LINES * NANOS_PER_LINE;
     }
 
     /** Somebody is turned away. */
-    void refused(String whom, String reason) {
-        refused(whom, reason, System.nanoTime());
+    void refused(String client, String reason) {
+        refused(client, reason, System.nanoTime());
     }
 
-    synchronized void refused(String whom, String reason, long nowNanos) {
-        String subject = whom + ": " + reason;
-        Long said = saidAtNanos.get(subject);
-        if (said != null && nowNanos - said < AGAIN_NANOS) {
+    synchronized void refused(String client, String reason, long nowNanos) {
+        String subject = client + ": " + reason;
+        Long loggedAt = loggedAtNanos.get(subject);
+        if (loggedAt != null && nowNanos - loggedAt < REPEAT_NANOS) {
             return;
         }
-        if (nowNanos - freeAtNanos <= 0) {
-            unsaid++;
+        if (nowNanos - nextLineAtNanos <= 0) {
+            suppressed++;
             return;
         }
-        long earliest = nowNanos - LINES_AT_ONCE * NANOS_PER_LINE;
-        freeAtNanos = (freeAtNanos - earliest < 0 ? earliest : freeAtNanos) + NANOS_PER_LINE;
-        saidAtNanos.remove(subject);
-        if (saidAtNanos.size() == MAX_SUBJECTS) {
-            saidAtNanos.remove(saidAtNanos.keySet().iterator().next());
+        long earliest = nowNanos - BURST_LINES * NANOS_PER_LINE;
+        nextLineAtNanos = (nextLineAtNanos - earliest < 0 ? earliest : nextLineAtNanos) + NANOS_PER_LINE;
+        loggedAtNanos.remove(subject);
+        if (loggedAtNanos.size() == MAX_SUBJECTS) {
+            loggedAtNanos.remove(loggedAtNanos.keySet().iterator().next());
         }
-        saidAtNanos.put(subject, nowNanos);
-        String others = unsaid == 0 ? "" : " (" + unsaid + " more rejections not logged)";
-        unsaid = 0;
-        LOG.warn("{}: rejected {}: {}{}", self, whom, reason, others);
+        loggedAtNanos.put(subject, nowNanos);
+        String others = suppressed == 0 ? "" : " (" + suppressed + " more rejections not logged)";
+        suppressed = 0;
+        LOG.warn("{}: rejected {}: {}{}", self, client, reason, others);
     }
 
     /** He was let in: should he be refused once more, that is news. */
-    synchronized void forget(String whom) {
-        saidAtNanos.keySet().removeIf(subject -> subject.startsWith(whom + ": "));
+    synchronized void forget(String client) {
+        loggedAtNanos.keySet().removeIf(subject -> subject.startsWith(client + ": "));
     }
 }

@@ -39,7 +39,7 @@ final class RenewingCredentials implements Supplier<Credentials> {
     private Credentials load() throws IOException {
         Credentials loaded = source.load();
         Optional<String> invalid =
-                CertificateWords.outsideValidity(loaded.chain().subList(0, 1));
+                CertificateText.outsideValidity(loaded.chain().subList(0, 1));
         if (invalid.isPresent()) {
             throw new IOException(invalid.get());
         }

@@ -26,7 +26,7 @@ final class RunningTransport {
 
     private final NodeIdentity self;
     private final HttpTransportOptions options;
-    private final Optional<OwnServer> server;
+    private final Optional<StandaloneServer> server;
     private final Optional<TlsLayer> tls;
     private final HttpHandler handler;
     private final ServerThreads serverThreads;
@@ -36,7 +36,7 @@ final class RunningTransport {
     private final InboundStreams streams;
     private final Dialer dialer;
     private final PeerLinks links;
-    private long lastBeatNanos;
+    private long lastTickNanos;
 
     /**
      * Not started yet.
@@ -46,7 +46,7 @@ final class RunningTransport {
     RunningTransport(
             NodeIdentity self,
             HttpTransportOptions options,
-            Optional<OwnServer> server,
+            Optional<StandaloneServer> server,
             Optional<TlsLayer> tls,
             Receiver receiver) {
         this.self = self;
@@ -61,14 +61,14 @@ final class RunningTransport {
         this.receiver = new GatedReceiver(self.node(), receiver);
         this.streams = new InboundStreams(options.silenceTimeout().toNanos());
         this.dialer = new Dialer(self, options, tls, clientThreads);
-        this.links = new PeerLinks(new LinkParts(
+        this.links = new PeerLinks(new LinkServices(
                 self,
                 options,
                 dialer,
                 clientThreads,
                 timer,
                 this.receiver,
-                new Transitions(),
+                new LogDeduplicator(),
                 streams::keepAliveFor,
                 streams::isOpenFrom,
                 new AddressBook()));
@@ -81,7 +81,7 @@ final class RunningTransport {
         tls.ifPresent(layer -> layer.startAs(self, refusals::refused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
         HelloHandler hello =
-                new HelloHandler(self, options.protocols(), check, refusals, sessions, streams, links::welcomed);
+                new HelloHandler(self, options.protocols(), check, refusals, sessions, streams, links::onAccepted);
         StreamHandler stream = new StreamHandler(
                 refusals,
                 check,
@@ -101,46 +101,46 @@ final class RunningTransport {
 
     @SuppressWarnings("FutureReturnValueIgnored") // what fails in a beat is caught there
     void start() {
-        OwnServer.warnOfRequestLimits();
+        StandaloneServer.warnOfRequestLimits();
         server.ifPresent(own -> own.start(handler, serverThreads));
         if (server.isEmpty() && tls.isEmpty() && options.security().plainAllowed()) {
-            OwnServer.warnOfPlainHttp("the host HTTP server");
+            StandaloneServer.warnOfPlainHttp("the host HTTP server");
         }
-        lastBeatNanos = System.nanoTime();
+        lastTickNanos = System.nanoTime();
         long interval = options.keepAliveInterval().toNanos();
-        timer.scheduleWithFixedDelay(this::beat, interval, interval, TimeUnit.NANOSECONDS);
+        timer.scheduleWithFixedDelay(this::tick, interval, interval, TimeUnit.NANOSECONDS);
         long unusedNanos = options.silenceTimeout().toNanos() * UNUSED_SILENCES;
         timer.scheduleWithFixedDelay(links::endUnused, unusedNanos, unusedNanos, TimeUnit.NANOSECONDS);
-        tls.ifPresent(this::watchCertificates);
+        tls.ifPresent(this::monitorCertificates);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it only hands over
-    private void watchCertificates(TlsLayer layer) {
-        CertificateWatch watch = new CertificateWatch(self.node(), layer);
-        AtomicBoolean looking = new AtomicBoolean();
+    private void monitorCertificates(TlsLayer layer) {
+        CertificateMonitor monitor = new CertificateMonitor(self.node(), layer);
+        AtomicBoolean checking = new AtomicBoolean();
         // By another thread, for the timer must not wait for a disk; and by one only, should the disk hang.
-        Runnable look = () -> {
-            if (looking.compareAndSet(false, true)) {
+        Runnable check = () -> {
+            if (checking.compareAndSet(false, true)) {
                 clientThreads.execute(() -> {
                     try {
-                        lookAtCertificates(watch);
+                        checkCertificates(monitor);
                     } catch (RuntimeException e) { // of the application's rule, as a rule
                         LOG.error("{}: cannot check the certificates; will retry", self.node(), e);
                     } finally {
-                        looking.set(false);
+                        checking.set(false);
                     }
                 });
             }
         };
-        timer.scheduleWithFixedDelay(look, 0, options.security().lookEvery().toNanos(), TimeUnit.NANOSECONDS);
+        timer.scheduleWithFixedDelay(check, 0, options.security().checkInterval().toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void lookAtCertificates(CertificateWatch watch) {
-        boolean renewed = watch.look();
+    private void checkCertificates(CertificateMonitor monitor) {
+        boolean renewed = monitor.check();
         if (renewed) {
             dialer.renew();
         }
-        streams.endNotAllowed(); // whose certificate has expired, or is of an authority that we do not trust any more
+        streams.endUnauthorized(); // whose certificate has expired, or is of an authority that we do not trust any more
         timer.execute(() -> links.forEach(renewed ? PeerLink::renew : PeerLink::retryRenewal));
     }
 
@@ -158,7 +158,7 @@ final class RunningTransport {
     }
 
     Optional<String> failure() {
-        return timer.failure().or(dialer::failure).or(() -> server.flatMap(OwnServer::failure));
+        return timer.failure().or(dialer::failure).or(() -> server.flatMap(StandaloneServer::failure));
     }
 
     PeerLinks links() {
@@ -176,7 +176,7 @@ final class RunningTransport {
         // The interrupt closes the connections; with open ones, the server would wait for as long as we tell it to.
         streams.close();
         serverThreads.shutdownNow();
-        server.ifPresent(OwnServer::stop);
+        server.ifPresent(StandaloneServer::stop);
         dialer.close();
         clientThreads.shutdown();
         await(serverThreads, deadline);
@@ -193,17 +193,17 @@ final class RunningTransport {
         }
     }
 
-    private void beat() {
+    private void tick() {
         try {
             long now = System.nanoTime();
             long silence = options.silenceTimeout().toNanos();
-            boolean slept = now - lastBeatNanos
+            boolean paused = now - lastTickNanos
                     > silence / 2 + options.keepAliveInterval().toNanos();
-            if (slept) {
-                links.forEach(PeerLink::forgive);
-                streams.forgive();
+            if (paused) {
+                links.forEach(PeerLink::resetSilence);
+                streams.resetSilence();
             }
-            links.beat();
+            links.tick();
             streams.endSilentSince(now - options.inboundSilenceTimeout().toNanos());
             serverThreads.endRequestsNotAdmittedSince(
                     now - options.requestTimeout().toNanos());
@@ -213,7 +213,7 @@ final class RunningTransport {
                     self.node(),
                     e); // thrown on, it would stop the timer
         } finally {
-            lastBeatNanos = System.nanoTime();
+            lastTickNanos = System.nanoTime();
         }
     }
 }

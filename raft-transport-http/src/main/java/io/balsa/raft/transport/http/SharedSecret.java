@@ -51,7 +51,7 @@ record SharedSecret(Path file) implements CredentialSource {
             X509Certificate certificate = new CertificateTemplate(
                             proof(secrets.get(0), pair.getPublic()), name, Instant.EPOCH, NEVER, pair.getPublic())
                     .signedBy(name, pair.getPrivate());
-            return new Credentials(pair.getPrivate(), List.of(certificate), List.of(certificate), new Knowing(secrets));
+            return new Credentials(pair.getPrivate(), List.of(certificate), List.of(certificate), new SecretVerifier(secrets));
         } catch (GeneralSecurityException e) {
             throw new IOException("this JDK cannot generate keys for a shared secret: " + e.getMessage(), e);
         }
@@ -64,30 +64,30 @@ record SharedSecret(Path file) implements CredentialSource {
     }
 
     /** Accepts whoever proves to know one of the secrets; where he is, and what he calls himself, does not matter. */
-    private static final class Knowing implements Authorities {
+    private static final class SecretVerifier implements CertificateVerifier {
 
         private final List<String> secrets; // not in a record, which would print them
 
-        Knowing(List<String> secrets) {
+        SecretVerifier(List<String> secrets) {
             this.secrets = secrets;
         }
 
         @Override
-        public void checkDialled(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        public void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
             check(chain[0]);
         }
 
         @Override
-        public void checkDialler(X509Certificate[] chain, String type) throws CertificateException {
+        public void verifyClient(X509Certificate[] chain, String type) throws CertificateException {
             check(chain[0]);
         }
 
         private void check(X509Certificate certificate) throws CertificateException {
-            byte[] shown = certificate.getSerialNumber().toByteArray();
+            byte[] presented = certificate.getSerialNumber().toByteArray();
             try {
                 for (String secret : secrets) {
                     if (MessageDigest.isEqual(
-                            shown, proof(secret, certificate.getPublicKey()).toByteArray())) {
+                            presented, proof(secret, certificate.getPublicKey()).toByteArray())) {
                         return;
                     }
                 }

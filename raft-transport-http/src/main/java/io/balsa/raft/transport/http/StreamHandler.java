@@ -53,8 +53,8 @@ final class StreamHandler {
         InboundStream stream = new InboundStream(
                 hello,
                 session,
-                () -> check.objectionTo(exchange, hello.sender()).isEmpty());
-        if (!stream.isAllowed()) {
+                () -> check.refusalReason(exchange, hello.sender()).isEmpty());
+        if (!stream.isAuthorized()) {
             throw new IOException("the stream's sender does not match the handshake");
         }
         threads.admit();
@@ -69,7 +69,7 @@ final class StreamHandler {
         } finally {
             streams.remove(stream);
             if (!stream.isEnded()) {
-                listener.onLeft(stream.peer());
+                listener.onStreamClosed(stream.peer());
             }
         }
         throw new IOException("the stream has ended");

@@ -114,8 +114,8 @@ public final class Tls {
         }
         RenewingCredentials credentials = new RenewingCredentials(source.orElseThrow(), Duration.ofSeconds(10));
         return TlsLayer.contextOf(
-                new CurrentKey(credentials),
-                new CurrentAuthorities(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
+                new RenewingKeyManager(credentials),
+                new RenewingTrustManager(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
     }
 
     Optional<CredentialSource> source() {
@@ -132,6 +132,6 @@ public final class Tls {
 
     /** The usual rule. */
     private static boolean namesNode(X509Certificate certificate, String cluster, NodeId node) {
-        return CertificateWords.namesOf(certificate, URI_NAME).contains("raft://" + cluster + "/" + node.value());
+        return CertificateText.namesOf(certificate, URI_NAME).contains("raft://" + cluster + "/" + node.value());
     }
 }

@@ -40,8 +40,8 @@ final class TlsLayer {
     private volatile @Nullable Credentials credentials; // null if the application has given its own context
     private final Map<String, NodeId> dialled = Collections.synchronizedMap(new LinkedHashMap<>());
     private volatile @Nullable NodeIdentity self; // null before the transport is started
-    private volatile BiConsumer<String, String> refusals = (whom, reason) -> {};
-    private byte[] seen = {};
+    private volatile BiConsumer<String, String> refusals = (client, reason) -> {};
+    private byte[] loadedDigest = {};
 
     /**
      * Reads the certificates.
@@ -92,40 +92,40 @@ final class TlsLayer {
         }
         CredentialSource source = tls.source().get();
         byte[] now = digest(source);
-        if (now.length > 0 && MessageDigest.isEqual(now, seen)) {
+        if (now.length > 0 && MessageDigest.isEqual(now, loadedDigest)) {
             return false;
         }
         Credentials loaded = source.load();
-        Optional<String> flaw = flawOf(loaded);
-        if (flaw.isPresent() && credentials != null) {
-            throw new IOException(flaw.get());
+        Optional<String> certificateProblem = problemOf(loaded);
+        if (certificateProblem.isPresent() && credentials != null) {
+            throw new IOException(certificateProblem.get());
         }
         credentials = loaded;
-        seen = now;
+        loadedDigest = now;
         return true;
     }
 
     /** Why nobody will accept our certificate; empty if there is no reason that we know of. */
-    Optional<String> flaw() {
-        return Optional.ofNullable(credentials).flatMap(this::flawOf);
+    Optional<String> certificateProblem() {
+        return Optional.ofNullable(credentials).flatMap(this::problemOf);
     }
 
-    private Optional<String> flawOf(Credentials candidate) {
+    private Optional<String> problemOf(Credentials candidate) {
         X509Certificate own = candidate.chain().get(0);
         // A chain may carry an expired certificate that validation does not need, such as an old cross-signature.
-        Optional<String> invalid = CertificateWords.outsideValidity(List.of(own))
-                .or(() -> CertificateWords.outsideValidity(candidate.chain()).filter(reason -> !isTrusted(candidate)));
+        Optional<String> invalid = CertificateText.outsideValidity(List.of(own))
+                .or(() -> CertificateText.outsideValidity(candidate.chain()).filter(reason -> !isTrusted(candidate)));
         if (invalid.isPresent()) {
             return invalid;
         }
-        NodeIdentity us = self;
-        return us == null ? Optional.empty() : objectionTo(own, us.cluster(), us.node());
+        NodeIdentity identity = self;
+        return identity == null ? Optional.empty() : refusalReason(own, identity.cluster(), identity.node());
     }
 
     private static boolean isTrusted(Credentials own) {
         try {
             own.authorities()
-                    .checkDialler(
+                    .verifyClient(
                             own.chain().toArray(X509Certificate[]::new),
                             own.key().getAlgorithm());
             return true;
@@ -163,9 +163,9 @@ final class TlsLayer {
             return tls.context().get();
         }
         return contextOf(
-                new CurrentKey(this::current),
-                new CurrentAuthorities(
-                        this::current, this::objectionToDialled, (whom, reason) -> refusals.accept(whom, reason)));
+                new RenewingKeyManager(this::current),
+                new RenewingTrustManager(
+                        this::current, this::serverRefusalReason, (client, reason) -> refusals.accept(client, reason)));
     }
 
     static SSLContext contextOf(KeyManager key, TrustManager authorities) {
@@ -189,7 +189,7 @@ final class TlsLayer {
         return new SSLParameters(null, PROTOCOLS);
     }
 
-    /** For a server, which asks for a certificate and lets {@link #objectionTo} decide. */
+    /** For a server, which asks for a certificate and lets {@link #refusalReason} decide. */
     HttpsConfigurator configurator() {
         return new HttpsConfigurator(serverContext) {
             @Override
@@ -207,43 +207,43 @@ final class TlsLayer {
      * Why a server that has dialled us may not speak as this node; empty if it may. Asks the authorities once more, for they
      * may be others now, and the certificate may have expired.
      */
-    Optional<String> objectionToDialler(SSLSession session, String cluster, NodeId node) {
+    Optional<String> clientRefusalReason(SSLSession session, String cluster, NodeId node) {
         X509Certificate[] chain = chainOf(session);
         Credentials now = credentials;
         if (chain.length > 0 && now != null) {
             try {
-                now.authorities().checkDialler(chain, chain[0].getPublicKey().getAlgorithm());
+                now.authorities().verifyClient(chain, chain[0].getPublicKey().getAlgorithm());
             } catch (CertificateException e) {
-                return Optional.of(CertificateWords.complaint(List.of(chain), e));
+                return Optional.of(CertificateText.describeRejection(List.of(chain), e));
             }
         }
-        return objectionTo(session, cluster, node);
+        return refusalReason(session, cluster, node);
     }
 
     /** Why a server whose certificate is good may not speak as this node; empty if it may. */
-    Optional<String> objectionTo(SSLSession session, String cluster, NodeId node) {
+    Optional<String> refusalReason(SSLSession session, String cluster, NodeId node) {
         X509Certificate[] chain = chainOf(session);
-        return chain.length == 0 ? Optional.of("no certificate was presented") : objectionTo(chain[0], cluster, node);
+        return chain.length == 0 ? Optional.of("no certificate was presented") : refusalReason(chain[0], cluster, node);
     }
 
     /** For each connection that we make, the one that a stream begins on among them. */
-    private Optional<String> objectionToDialled(X509Certificate certificate, SSLEngine engine) {
-        NodeIdentity us = self;
+    private Optional<String> serverRefusalReason(X509Certificate certificate, SSLEngine engine) {
+        NodeIdentity identity = self;
         NodeId expected = dialled.get(keyOf(engine.getPeerHost(), engine.getPeerPort()));
-        return us == null || expected == null ? Optional.empty() : objectionTo(certificate, us.cluster(), expected);
+        return identity == null || expected == null ? Optional.empty() : refusalReason(certificate, identity.cluster(), expected);
     }
 
-    private Optional<String> objectionTo(X509Certificate certificate, String cluster, NodeId node) {
+    private Optional<String> refusalReason(X509Certificate certificate, String cluster, NodeId node) {
         return tls.rule().allows(certificate, cluster, node)
                 ? Optional.empty()
-                : Optional.of("its certificate (" + CertificateWords.subjectOf(certificate) + ") is not for " + node
+                : Optional.of("its certificate (" + CertificateText.subjectOf(certificate) + ") is not for " + node
                         + " of cluster '" + cluster + "'");
     }
 
     private static X509Certificate[] chainOf(SSLSession session) {
         try {
-            Certificate[] shown = session.getPeerCertificates();
-            return Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+            Certificate[] presented = session.getPeerCertificates();
+            return Arrays.copyOf(presented, presented.length, X509Certificate[].class);
         } catch (SSLPeerUnverifiedException e) {
             return new X509Certificate[0];
         }

@@ -34,7 +34,7 @@ class CertificateRenewalTest {
     private final AtomicBoolean ruleFails = new AtomicBoolean();
 
     /** What each node has shown last, to whomever. */
-    private final Map<NodeId, X509Certificate> shown = new ConcurrentHashMap<>();
+    private final Map<NodeId, X509Certificate> presented = new ConcurrentHashMap<>();
 
     @TempDir
     private Path directory;
@@ -67,12 +67,12 @@ class CertificateRenewalTest {
 
     @Test
     @DisplayName("are shown to all peers, and no link is lost meanwhile")
-    void areUsed() throws Exception {
+    void arePresentedWithoutLosingALink() throws Exception {
         TestAuthority.Issued renewed = oldAuthority.issue(2);
 
         install(2, renewed);
 
-        await().until(() -> renewed.certificate().equals(shown.get(two.id)));
+        await().until(() -> renewed.certificate().equals(presented.get(two.id)));
         TlsTest.awaitDelivery(two, one, 2);
         assertThat(one.recorder.unreachable()).isEmpty();
         assertThat(two.recorder.unreachable()).isEmpty();
@@ -86,7 +86,7 @@ class CertificateRenewalTest {
 
     @Test
     @DisplayName("cost no frame, however many are on their way")
-    void loseNothing() throws Exception {
+    void loseNoFrame() throws Exception {
         two.recorder.clear();
         AtomicInteger sent = new AtomicInteger();
         AtomicBoolean renewed = new AtomicBoolean();
@@ -105,7 +105,7 @@ class CertificateRenewalTest {
         for (int i = 0; i < 3; i++) {
             TestAuthority.Issued next = oldAuthority.issue(1);
             install(1, next);
-            await().until(() -> next.certificate().equals(shown.get(one.id)));
+            await().until(() -> next.certificate().equals(presented.get(one.id)));
             // It was shown to ask for a stream. Until that takes over, the next one would need none of its own.
             int before = i + 1;
             await().until(() -> one.link().connections() > before);
@@ -125,7 +125,7 @@ class CertificateRenewalTest {
     void replaceAnAuthority() throws Exception {
         trust(oldAuthority, newAuthority);
         install(1, newAuthority.issue(1));
-        await().until(() -> newAuthority.hasSigned(shown.get(one.id)));
+        await().until(() -> newAuthority.hasSigned(presented.get(one.id)));
         TlsTest.awaitDelivery(one, two, 2);
         assertThat(two.recorder.unreachable()).isEmpty();
 
@@ -143,7 +143,7 @@ class CertificateRenewalTest {
 
     @Test
     @DisplayName("that cannot be used are left alone, and the log says why")
-    void areCheckedFirst() throws Exception {
+    void areIgnoredIfUnusable() throws Exception {
         Files.writeString(
                 certificateOf(2), Files.readString(certificateOf(2)) + "-----BEGIN CERTIFICATE-----\nhalf a fi");
 
@@ -159,7 +159,7 @@ class CertificateRenewalTest {
 
     @Test
     @DisplayName("are found although the application's rule has failed before")
-    void areLookedForAgain() throws Exception {
+    void areLoadedAfterTheRuleThrew() throws Exception {
         ruleFails.set(true);
         await().until(() -> !log.linesWith("n2: cannot check the certificates").isEmpty());
         ruleFails.set(false);
@@ -167,12 +167,12 @@ class CertificateRenewalTest {
 
         install(2, renewed);
 
-        await().until(() -> renewed.certificate().equals(shown.get(two.id)));
+        await().until(() -> renewed.certificate().equals(presented.get(two.id)));
     }
 
     @Test
     @DisplayName("that the peers do not accept cost no connection, and the log says why")
-    void areNotForcedOnAnybody() throws Exception {
+    void keepTheOldConnectionIfRejected() throws Exception {
         install(2, newAuthority.issue(2));
 
         await().until(() ->
@@ -187,7 +187,7 @@ class CertificateRenewalTest {
             if (ruleFails.get()) {
                 throw new IllegalStateException("the rule has failed");
             }
-            shown.put(node, certificate);
+            presented.put(node, certificate);
             return true;
         });
         return Server.start(
@@ -195,7 +195,7 @@ class CertificateRenewalTest {
                 "127.0.0.1:0",
                 settings -> settings.tls(tls)
                         .silenceTimeout(Duration.ofSeconds(1))
-                        .lookForCertificatesEvery(Duration.ofMillis(20)));
+                        .certificateCheckInterval(Duration.ofMillis(20)));
     }
 
     private void trust(TestAuthority... trusted) throws IOException {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Two hosts on real sockets. The follower's host reads only as many bytes as the test allows. */
 class CongestedHostTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int BUSY_GROUPS = 10;
     private static final int UNLIMITED = 1 << 29;
 
@@ -59,9 +59,9 @@ class CongestedHostTest {
         CompletableFuture<?> light = append(0, 1, 100).get(0);
         readable.release(16_000_000);
 
-        assertThat(light).succeedsWithin(PATIENCE);
+        assertThat(light).succeedsWithin(TIMEOUT);
         readable.release(UNLIMITED);
-        assertThat(busy).allSatisfy(commit -> assertThat(commit).succeedsWithin(PATIENCE));
+        assertThat(busy).allSatisfy(commit -> assertThat(commit).succeedsWithin(TIMEOUT));
         assertThat(leaders.links().get(0).dropped().queueFull()).isZero();
     }
 
@@ -69,14 +69,14 @@ class CongestedHostTest {
         List<Member> members = List.of(Member.of(1, leaders.address()), Member.of(2, followers.address()));
         leader.create(group, members).join();
         follower.create(group, members).join();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     if (follower.group(group).status().isLeader()) {
                         follower.group(group).transferLeadership(1).join();
                     }
-                    assertThat(leader.group(group).propose(new byte[1])).succeedsWithin(PATIENCE);
+                    assertThat(leader.group(group).propose(new byte[1])).succeedsWithin(TIMEOUT);
                     assertThat(leader.group(group).status().isLeader()).isTrue();
                 });
     }
@@ -89,7 +89,7 @@ class CongestedHostTest {
         for (int i = 0; i < commands; i++) {
             commits.add(node.propose(new byte[bytes]));
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> node.status().lastIndex() >= lastIndex);
         return commits;
@@ -98,7 +98,7 @@ class CongestedHostTest {
     private static HttpTransport transport() {
         return HttpTransport.builder()
                 .listen("127.0.0.1:0")
-                .silenceTimeout(PATIENCE)
+                .silenceTimeout(TIMEOUT)
                 .build();
     }
 

@@ -39,111 +39,111 @@ class ConnectionCheckTest {
             return address;
         }
 
-        private static UnsupportedOperationException notAsked() {
+        private static UnsupportedOperationException unused() {
             return new UnsupportedOperationException("nobody asks for this");
         }
 
         @Override
         public SSLSession getSSLSession() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public Headers getRequestHeaders() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public Headers getResponseHeaders() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public URI getRequestURI() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public String getRequestMethod() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public HttpContext getHttpContext() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public void close() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public InputStream getRequestBody() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public OutputStream getResponseBody() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public void sendResponseHeaders(int status, long length) {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public InetSocketAddress getRemoteAddress() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public int getResponseCode() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public String getProtocol() {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public Object getAttribute(String name) {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public void setAttribute(String name, Object value) {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public void setStreams(InputStream in, OutputStream out) {
-            throw notAsked();
+            throw unused();
         }
 
         @Override
         public HttpPrincipal getPrincipal() {
-            throw notAsked();
+            throw unused();
         }
     }
 
     @Test
     @DisplayName("takes nothing from other machines, though the server around it may have TLS")
-    void keepsOthersOut() throws UnknownHostException {
+    void rejectsRemoteConnections() throws UnknownHostException {
         ConnectionCheck check = new ConnectionCheck(Optional.empty(), false);
 
-        assertThat(check.objectionTo(new ArrivedAt("192.0.2.1"), SENDER))
+        assertThat(check.refusalReason(new ArrivedAt("192.0.2.1"), SENDER))
                 .hasValueSatisfying(text -> assertThat(text).contains("rejects remote connections without TLS"));
-        assertThat(check.objectionTo(new ArrivedAt("127.0.0.1"), SENDER)).isEmpty();
+        assertThat(check.refusalReason(new ArrivedAt("127.0.0.1"), SENDER)).isEmpty();
     }
 
     @Test
     @DisplayName("takes everything if that is allowed")
-    void letsOthersInIfAllowed() throws UnknownHostException {
+    void acceptsRemoteConnectionsIfAllowed() throws UnknownHostException {
         ConnectionCheck check = new ConnectionCheck(Optional.empty(), true);
 
-        assertThat(check.objectionTo(new ArrivedAt("192.0.2.1"), SENDER)).isEmpty();
+        assertThat(check.refusalReason(new ArrivedAt("192.0.2.1"), SENDER)).isEmpty();
     }
 }

@@ -45,7 +45,7 @@ class CredentialsTest {
 
     @Test
     @DisplayName("may have words around what is meant, and other things than that")
-    void mayHaveMore() throws IOException {
+    void mayContainOtherText() throws IOException {
         Path all = directory.resolve("all.pem");
         Files.writeString(
                 all,
@@ -63,14 +63,14 @@ class CredentialsTest {
 
     @Test
     @DisplayName("without a certificate, or without a key, are refused")
-    void mustHaveWhatIsMeant() {
+    void needACertificateAndAKey() {
         assertRefused(issued.keyFile(), issued.keyFile(), "no certificate found");
         assertRefused(issued.certificateFile(), issued.certificateFile(), "no private key found");
     }
 
     @Test
     @DisplayName("with a key in another form are refused with the command that converts it")
-    void mustHaveTheRightForm() throws IOException {
+    void needASupportedKeyFormat() throws IOException {
         Path key = directory.resolve("ec.key");
         TestAuthority.writePem(key, "EC PRIVATE KEY", new byte[] {1, 2, 3});
 
@@ -79,27 +79,27 @@ class CredentialsTest {
 
     @Test
     @DisplayName("that are damaged are refused")
-    void mustBeWhole() throws IOException {
-        Path damaged = directory.resolve("damaged");
-        TestAuthority.writePem(damaged, "PRIVATE KEY", new byte[] {1, 2, 3});
-        assertRefused(issued.certificateFile(), damaged, "not an EC, RSA or EdDSA key");
+    void mustNotBeCorrupt() throws IOException {
+        Path corrupt = directory.resolve("damaged");
+        TestAuthority.writePem(corrupt, "PRIVATE KEY", new byte[] {1, 2, 3});
+        assertRefused(issued.certificateFile(), corrupt, "not an EC, RSA or EdDSA key");
 
-        TestAuthority.writePem(damaged, "CERTIFICATE", new byte[] {1, 2, 3});
-        assertRefused(damaged, issued.keyFile(), "malformed certificate");
+        TestAuthority.writePem(corrupt, "CERTIFICATE", new byte[] {1, 2, 3});
+        assertRefused(corrupt, issued.keyFile(), "malformed certificate");
     }
 
     @Test
     @DisplayName("must belong to one another")
-    void mustFit() throws GeneralSecurityException, IOException {
+    void needAMatchingKey() throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
         KeyPair rsa = generator.generateKeyPair();
         Path key = directory.resolve("rsa.key");
         TestAuthority.writePem(key, "PRIVATE KEY", rsa.getPrivate().getEncoded());
 
-        String complaint = "the private key does not match the certificate of CN=test/1";
-        assertRefused(issued.certificateFile(), key, complaint);
-        assertRefused(issued.certificateFile(), authority.issue(2).keyFile(), complaint);
+        String reason = "the private key does not match the certificate of CN=test/1";
+        assertRefused(issued.certificateFile(), key, reason);
+        assertRefused(issued.certificateFile(), authority.issue(2).keyFile(), reason);
     }
 
     @Test
@@ -174,8 +174,8 @@ class CredentialsTest {
 
         try (Server one = Server.start(1, "127.0.0.1:0", settings -> settings.tls(authority.tls(issued)));
                 Server two = Server.start(2, "127.0.0.1:0", settings -> settings.tls(tls))) {
-            one.knows(Member.of(2, host + ":" + two.transport.port()));
-            two.knows(one.member());
+            one.setPeers(Member.of(2, host + ":" + two.transport.port()));
+            two.setPeers(one.member());
 
             TlsTest.awaitDelivery(one, two, 1);
             TlsTest.awaitDelivery(two, one, 2);
@@ -195,11 +195,11 @@ class CredentialsTest {
         TestAuthority.Issued leaf = mid.issue(1);
         Files.writeString(
                 leaf.certificateFile(), Files.readString(mid.file()) + Files.readString(leaf.certificateFile()));
-        CertificateWatch watch = new CertificateWatch(NodeId.of(1), new TlsLayer(root.tls(leaf)));
+        CertificateMonitor monitor = new CertificateMonitor(NodeId.of(1), new TlsLayer(root.tls(leaf)));
 
         try (LogCapture log = new LogCapture()) {
-            watch.look();
-            watch.look();
+            monitor.check();
+            monitor.check();
 
             assertThat(log.linesWith("certificate")).singleElement().asString().contains(warning);
         }

@@ -19,7 +19,7 @@ class DialerTest {
     private static final HttpTransportOptions OPTIONS = new HttpTransportOptions(
             Optional.empty(),
             new HttpTransportOptions.Security(Optional.empty(), false, Duration.ofSeconds(10)),
-            Protocols.OURS,
+            ProtocolRange.SUPPORTED,
             new HttpTransportOptions.Limits(Map.of(), 1024),
             Duration.ofSeconds(1),
             new HttpTransportOptions.Reconnect(Duration.ofMillis(50), Duration.ofSeconds(2)),

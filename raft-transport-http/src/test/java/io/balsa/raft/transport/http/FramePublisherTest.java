@@ -62,22 +62,22 @@ class FramePublisherTest {
     }
 
     private final FrameQueue queue = new FrameQueue(Map.of(Lane.URGENT, 1 << 20, Lane.ENTRIES, 4 << 20));
-    private final Queue<Runnable> handedOver = new ArrayDeque<>();
-    private final List<String> told = new ArrayList<>();
+    private final Queue<Runnable> executorTasks = new ArrayDeque<>();
+    private final List<String> events = new ArrayList<>();
     private final Client client = new Client();
     private final FramePublisher publisher = publisher(false);
 
     private FramePublisher publisher(boolean encrypted) {
         SendBuffers buffers = new SendBuffers(encrypted);
-        return new FramePublisher(queue, buffers, new LinkCounters(), handedOver::add, new FramePublisher.Listener() {
+        return new FramePublisher(queue, buffers, new LinkCounters(), executorTasks::add, new FramePublisher.Listener() {
             @Override
             public void onOpen() {
-                told.add("open");
+                events.add("open");
             }
 
             @Override
             public void onClosed() {
-                told.add("closed");
+                events.add("closed");
             }
         });
     }
@@ -121,19 +121,19 @@ class FramePublisherTest {
         publisher.flush();
 
         assertThat(client.numbers()).containsExactly(1);
-        assertThat(handedOver).isEmpty();
+        assertThat(executorTasks).isEmpty();
     }
 
     @Test
     @DisplayName("sends two buffers of at most 64 KiB, and leaves it to another thread to send more")
-    void handsOverWhatIsMuch() throws IOException {
+    void leavesALargeBacklogToTheExecutor() throws IOException {
         publisher.request(100);
         queue.offer(Frames.sized(Lane.ENTRIES, 1, 1 << 20));
         queue.offer(Frames.sized(Lane.ENTRIES, 2, 100));
 
         publisher.flush();
         assertThat(client.buffers).hasSize(2);
-        handedOver.remove().run();
+        executorTasks.remove().run();
 
         assertThat(client.numbers()).containsExactly(1, 2);
         assertThat(client.buffers).allMatch(buffer -> buffer.remaining() <= SendBuffers.MAX_BYTES);
@@ -141,7 +141,7 @@ class FramePublisherTest {
 
     @Test
     @DisplayName("ends, when it is to be replaced, after the frame that is under way; what waits is for the next one")
-    void finishesTheFrameUnderWay() throws IOException {
+    void finishesTheCurrentFrame() throws IOException {
         publisher.request(1);
         queue.offer(Frames.sized(Lane.ENTRIES, 1, 2 * SendBuffers.MAX_BYTES));
         queue.offer(Frames.numbered(Lane.ENTRIES, 2));
@@ -156,14 +156,14 @@ class FramePublisherTest {
 
     @Test
     @DisplayName("is sent from two buffers in turns, while the client sends them as it should")
-    void usesBuffersAgain() {
+    void reusesBuffers() {
         assertThat(buffersOfTen(publisher)).isEqualTo(2);
     }
 
     @Test
     @DisplayName(
             "is never sent from the same buffer again with TLS, which looks at it once more after it has taken all")
-    void usesNoBufferAgainWithTls() {
+    void reusesNoBufferWithTls() {
         FramePublisher encrypted = publisher(true);
         encrypted.subscribe(client);
 
@@ -196,7 +196,7 @@ class FramePublisherTest {
 
     @Test
     @DisplayName("never writes on a thread that is interrupted, for that would close the connection")
-    void handsOverFromAnInterruptedThread() throws IOException {
+    void neverWritesOnAnInterruptedThread() throws IOException {
         publisher.request(1);
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
 
@@ -205,7 +205,7 @@ class FramePublisherTest {
         assertThat(Thread.interrupted()).isTrue();
 
         assertThat(client.buffers).isEmpty();
-        handedOver.remove().run();
+        executorTasks.remove().run();
         assertThat(client.numbers()).containsExactly(1);
     }
 
@@ -229,7 +229,7 @@ class FramePublisherTest {
         publisher.subscribe(second);
 
         assertThat(second.errors).singleElement().isInstanceOf(IllegalStateException.class);
-        assertThat(told).containsExactly("open");
+        assertThat(events).containsExactly("open");
     }
 
     @Test
@@ -241,6 +241,6 @@ class FramePublisherTest {
         publisher.flush();
 
         assertThat(client.buffers).isEmpty();
-        assertThat(told).containsExactly("open", "closed");
+        assertThat(events).containsExactly("open", "closed");
     }
 }

@@ -49,7 +49,7 @@ class FrameReaderTest {
 
     @Test
     @DisplayName("has this form, byte for byte")
-    void hasThisForm() {
+    void hasAFixedEncoding() {
         byte[] wire = Frames.encoded(FrameType.URGENT, 0x01020304, ByteBuffer.wrap(new byte[] {'h', 'i'}));
 
         assertThat(wire)

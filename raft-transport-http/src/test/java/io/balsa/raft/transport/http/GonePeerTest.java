@@ -56,7 +56,7 @@ class GonePeerTest {
         await().until(() -> one.recorder.gone().size() == 1);
 
         try (Server again = Server.start(2, address, settings -> settings)) {
-            again.knows(one.member());
+            again.setPeers(one.member());
             await().until(() -> one.link().connected());
         }
 
@@ -69,15 +69,15 @@ class GonePeerTest {
         Server two = Server.start(2);
         Server.connect(one, two);
         await().until(() -> one.link().connected() && two.link().connected());
-        one.recorder.dawdle();
+        one.recorder.pause();
         two.send(one, 1);
-        await().until(one.recorder::dawdles);
+        await().until(one.recorder::hasBlockedFrame);
 
         two.close();
         awaitMoreFailures();
         assertThat(one.recorder.gone()).isEmpty();
 
-        one.recorder.hurry();
+        one.recorder.resume();
         await().until(() -> one.recorder.gone().contains(TWO));
         assertThat(one.recorder.numbers()).containsExactly(1);
     }
@@ -86,8 +86,8 @@ class GonePeerTest {
     @DisplayName("when it had come to us, though we have never reached it")
     void neverReached() {
         Server two = Server.start(2);
-        one.knows(Member.of(2, Server.closedAddress()));
-        two.knows(one.member());
+        one.setPeers(Member.of(2, Server.closedAddress()));
+        two.setPeers(one.member());
         await().until(() -> one.link().received().bytes() > 0);
         awaitMoreFailures();
         assertThat(one.recorder.gone()).isEmpty();
@@ -99,8 +99,8 @@ class GonePeerTest {
 
     @Test
     @DisplayName("not if there never was a stream to it, or from it")
-    void neverThere() {
-        one.knows(Member.of(2, Server.closedAddress()));
+    void neverConnected() {
+        one.setPeers(Member.of(2, Server.closedAddress()));
 
         awaitMoreFailures();
 
@@ -111,8 +111,8 @@ class GonePeerTest {
     @Test
     @DisplayName("not if somebody still listens at its address")
     void stillListens() throws IOException {
-        try (MutePeer two = MutePeer.afterHello(2)) {
-            one.knows(Member.of(2, "127.0.0.1:" + two.port()));
+        try (SilentPeer two = SilentPeer.afterHello(2)) {
+            one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));
             await().until(() -> two.streams() == 1);
 
             two.hangUp();
@@ -125,8 +125,8 @@ class GonePeerTest {
     @Test
     @DisplayName("not if it was silent before: a network that is cut may refuse connections, too")
     void silentBefore() throws IOException {
-        MutePeer two = MutePeer.afterHello(2);
-        one.knows(Member.of(2, "127.0.0.1:" + two.port()));
+        SilentPeer two = SilentPeer.afterHello(2);
+        one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));
         await().until(() -> two.streams() == 1);
         await().until(() -> one.recorder.unreachable().contains(TWO));
 

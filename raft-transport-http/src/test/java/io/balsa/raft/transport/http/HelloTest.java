@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.transport.http.RawPeer.Answer;
+import io.balsa.raft.transport.http.RawPeer.Response;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -30,12 +30,12 @@ class HelloTest {
 
     @Test
     @DisplayName("is answered with who we are and a session")
-    void isWelcome() throws IOException {
+    void isAccepted() throws IOException {
         try (RawPeer peer = new RawPeer(server.transport.port())) {
-            Answer answer = peer.sayHello(RawPeer.hello());
+            Response response = peer.sayHello(RawPeer.hello());
 
-            assertThat(answer.status()).isEqualTo(204);
-            assertThat(answer.headers())
+            assertThat(response.status()).isEqualTo(204);
+            assertThat(response.headers())
                     .containsEntry(Hello.NODE, "1")
                     .containsEntry(Hello.STORE, "1")
                     .containsEntry(Hello.PROTOCOL, "1")
@@ -60,10 +60,10 @@ class HelloTest {
     @DisplayName("that is wrong is refused with the reason and without a body")
     void isRefused(String header, String value, int status, String reason) throws IOException {
         try (RawPeer peer = new RawPeer(server.transport.port())) {
-            Answer answer = peer.sayHello(RawPeer.helloBut(header, value));
+            Response response = peer.sayHello(RawPeer.helloWith(header, value));
 
-            assertThat(answer.status()).isEqualTo(status);
-            assertThat(answer.headers())
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.headers())
                     .containsEntry(Hello.REASON, reason)
                     .containsEntry("content-length", "0")
                     .doesNotContainKey(Hello.SESSION);
@@ -80,30 +80,30 @@ class HelloTest {
         headers.remove(header);
 
         try (RawPeer peer = new RawPeer(server.transport.port())) {
-            Answer answer = peer.sayHello(headers);
+            Response response = peer.sayHello(headers);
 
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.headers()).containsEntry(Hello.REASON, "the header '" + header + "' is missing");
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.headers()).containsEntry(Hello.REASON, "the header '" + header + "' is missing");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"dead", "beef"})
     @DisplayName("of a double is refused while the first is heard, be its store another or a copy")
-    void refusesADouble(String store) throws IOException {
+    void refusesADuplicateProcess(String store) throws IOException {
         try (RawPeer first = new RawPeer(server.transport.port());
                 RawPeer second = new RawPeer(server.transport.port())) {
             first.openStream();
             first.sendChunk(Frames.encoded(FrameType.ENTRIES, 1, ByteBuffer.allocate(4)));
             await().until(() -> server.hasReceived(0));
             first.sendChunk(Frames.encoded(FrameType.KEEP_ALIVE, 0, new KeepAlive(1, List.of()).encode()));
-            Map<String, String> hello = RawPeer.helloBut(Hello.STORE, store);
+            Map<String, String> hello = RawPeer.helloWith(Hello.STORE, store);
             hello.put(Hello.INCARNATION, "2");
 
-            Answer answer = second.sayHello(hello);
+            Response response = second.sayHello(hello);
 
-            assertThat(answer.status()).isEqualTo(409);
-            assertThat(answer.headers().get(Hello.REASON))
+            assertThat(response.status()).isEqualTo(409);
+            assertThat(response.headers().get(Hello.REASON))
                     .contains("another process with the id n9 is already connected");
         }
     }
@@ -111,7 +111,7 @@ class HelloTest {
     @Test
     @DisplayName(
             "of a server that came back with another store is welcome, and logged: what it counts for is Raft's business")
-    void welcomesWhoLostItsStore() throws IOException {
+    void acceptsANodeThatLostItsStore() throws IOException {
         try (RawPeer first = new RawPeer(server.transport.port())) {
             assertThat(first.sayHello(RawPeer.hello()).status()).isEqualTo(204);
         }
@@ -119,9 +119,9 @@ class HelloTest {
         try (LogCapture log = new LogCapture();
                 RawPeer wiped = new RawPeer(server.transport.port());
                 RawPeer again = new RawPeer(server.transport.port())) {
-            assertThat(wiped.sayHello(RawPeer.helloBut(Hello.STORE, "dead")).status())
+            assertThat(wiped.sayHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
                     .isEqualTo(204);
-            assertThat(again.sayHello(RawPeer.helloBut(Hello.STORE, "dead")).status())
+            assertThat(again.sayHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
                     .isEqualTo(204);
 
             assertThat(log.linesWith("reconnected with a different store")).hasSize(1);
@@ -132,13 +132,13 @@ class HelloTest {
     @DisplayName("that is refused is logged once on each side, however often it is tried, and the peer is unreachable")
     void isLoggedOncePerTransition() {
         try (LogCapture log = new LogCapture();
-                HttpTransport stranger =
+                HttpTransport foreign =
                         HttpTransport.builder().listen("127.0.0.1:0").build()) {
-            Recorder atStranger = new Recorder();
-            stranger.start(new NodeIdentity("other", NodeId.of(2), 5), atStranger);
-            stranger.members(List.of(new Member(server.id, server.transport.address())));
+            Recorder atForeign = new Recorder();
+            foreign.start(new NodeIdentity("other", NodeId.of(2), 5), atForeign);
+            foreign.members(List.of(new Member(server.id, server.transport.address())));
 
-            await().until(() -> atStranger.unreachable().size() >= 3);
+            await().until(() -> atForeign.unreachable().size() >= 3);
 
             assertThat(log.linesWith("n1: rejected a peer claiming to be other/n2/5"))
                     .hasSize(1);
@@ -154,7 +154,7 @@ class HelloTest {
     void isForOneNodeOnly() {
         try (LogCapture log = new LogCapture();
                 Server other = Server.start(2)) {
-            other.knows(Member.of(3, server.transport.address()));
+            other.setPeers(Member.of(3, server.transport.address()));
 
             await().until(() -> other.recorder.unreachable().size() >= 2);
 
@@ -177,7 +177,7 @@ class HelloTest {
                 assertThat(server.hasReceived(2)).isTrue();
             });
 
-            Map<String, String> hello = RawPeer.helloBut(Hello.PROTOCOL, "1-2");
+            Map<String, String> hello = RawPeer.helloWith(Hello.PROTOCOL, "1-2");
             hello.put(Hello.TO, "2");
             assertThat(peer.sayHello(hello).headers()).containsEntry(Hello.PROTOCOL, "2");
         }
@@ -188,7 +188,7 @@ class HelloTest {
     void needsACommonVersion() {
         try (LogCapture log = new LogCapture();
                 Server newer = Server.start(2, "127.0.0.1:0", settings -> settings.protocols(2, 3))) {
-            newer.knows(server.member());
+            newer.setPeers(server.member());
 
             await().until(() -> newer.recorder.unreachable().size() >= 2);
 

@@ -150,7 +150,7 @@ class HostJvmTest {
 
     @Test
     void reportsADeadServerThread() {
-        OwnServer server = OwnServer.bind(Address.parse("127.0.0.1:0"), Optional.empty(), false);
+        StandaloneServer server = StandaloneServer.bind(Address.parse("127.0.0.1:0"), Optional.empty(), false);
         server.start(RaftHandler.UNAVAILABLE, Runnable::run);
         Optional<String> whileRunning = server.failure();
 
@@ -167,7 +167,7 @@ class HostJvmTest {
         };
 
         try (Server one = Server.start(1, "127.0.0.1:0", settings -> settings.random(failing))) {
-            one.knows(Member.of(2, one.transport.address())); // refused, so the timer draws a backoff
+            one.setPeers(Member.of(2, one.transport.address())); // refused, so the timer draws a backoff
 
             await().until(() -> one.transport.failure().orElse("").contains("OutOfMemoryError: injected"));
         }

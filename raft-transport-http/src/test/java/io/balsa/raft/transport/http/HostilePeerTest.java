@@ -42,7 +42,7 @@ class HostilePeerTest {
     }
 
     @AfterEach
-    void closeAndCheckThatTheOthersWereSpared() {
+    void closeAndCheckThatTheValidPeerWasUnaffected() {
         try (log;
                 one;
                 two) {
@@ -62,7 +62,7 @@ class HostilePeerTest {
 
             peer.sendChunk("this is not a frame, but long enough for one".getBytes(StandardCharsets.US_ASCII));
 
-            assertThat(peer.isClosedWithoutAWord()).isTrue();
+            assertThat(peer.isClosedWithoutResponse()).isTrue();
             assertThat(one.recorder.frames())
                     .filteredOn(frame -> frame.from().equals(NodeId.of(9)))
                     .hasSize(1);
@@ -79,7 +79,7 @@ class HostilePeerTest {
 
             peer.sendChunk(Frames.encoded(FrameType.BULK, 1, ByteBuffer.allocate(4)));
 
-            assertThat(peer.isClosedWithoutAWord()).isTrue();
+            assertThat(peer.isClosedWithoutResponse()).isTrue();
         }
     }
 
@@ -90,7 +90,7 @@ class HostilePeerTest {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.beginStream(session);
 
-            assertThat(peer.isClosedWithoutAWord()).isTrue();
+            assertThat(peer.isClosedWithoutResponse()).isTrue();
         }
     }
 
@@ -106,7 +106,7 @@ class HostilePeerTest {
 
             second.beginStream(session);
 
-            assertThat(second.isClosedWithoutAWord()).isTrue();
+            assertThat(second.isClosedWithoutResponse()).isTrue();
         }
     }
 
@@ -121,7 +121,7 @@ class HostilePeerTest {
 
             second.openStream();
 
-            assertThat(first.isClosedWithoutAWord()).isTrue();
+            assertThat(first.isClosedWithoutResponse()).isTrue();
         }
     }
 
@@ -132,7 +132,7 @@ class HostilePeerTest {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.openStream();
 
-            assertThat(peer.isClosedWithoutAWord()).isTrue();
+            assertThat(peer.isClosedWithoutResponse()).isTrue();
         }
     }
 
@@ -149,7 +149,7 @@ class HostilePeerTest {
             }
 
             for (RawPeer peer : peers) {
-                assertThat(peer.isClosedWithoutAWord()).isTrue();
+                assertThat(peer.isClosedWithoutResponse()).isTrue();
             }
         } finally {
             for (RawPeer peer : peers) {
@@ -160,7 +160,7 @@ class HostilePeerTest {
 
     @Test
     @DisplayName("harms nobody with bytes at random")
-    void harmsNobodyAtRandom() throws IOException {
+    void deliversNothingWithRandomBytes() throws IOException {
         Random random = new Random(3);
         for (int i = 0; i < 50; i++) {
             byte[] garbage = new byte[1 + random.nextInt(300)];

@@ -34,7 +34,7 @@ class LatencyTest {
     private static final long DELAYED_ACKNOWLEDGEMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final NodeId ECHO = NodeId.of(2);
     private static final NodeId CALLER = NodeId.of(3);
-    private static final NodeId MUTE = NodeId.of(4);
+    private static final NodeId SILENT = NodeId.of(4);
 
     private final Semaphore replies = new Semaphore(0);
     private final HttpTransport echo =
@@ -44,7 +44,7 @@ class LatencyTest {
 
     @BeforeEach
     void connect() {
-        echo.start(new NodeIdentity("test", ECHO, 2), answering());
+        echo.start(new NodeIdentity("test", ECHO, 2), echoing());
         caller.start(new NodeIdentity("test", CALLER, 3), releasing());
         echo.members(List.of(Member.of(3, caller.address())));
         caller.members(List.of(Member.of(2, echo.address())));
@@ -74,7 +74,7 @@ class LatencyTest {
         try (RawPeer peer = new RawPeer(echo.port())) {
             for (int i = 0; i < nanos.length; i++) {
                 long start = System.nanoTime();
-                assertThat(peer.sayHello(RawPeer.helloBut(Hello.TO, "2")).status())
+                assertThat(peer.sayHello(RawPeer.helloWith(Hello.TO, "2")).status())
                         .isEqualTo(204);
                 nanos[i] = System.nanoTime() - start;
             }
@@ -85,12 +85,12 @@ class LatencyTest {
     @Test
     @DisplayName("is not longer because another peer reads nothing")
     void isShortBesideAStalledPeer() throws Exception {
-        try (MutePeer mute = MutePeer.afterHello(4)) {
-            caller.members(List.of(Member.of(2, echo.address()), Member.of(4, "127.0.0.1:" + mute.port())));
-            await().until(() -> mute.streams() == 1);
+        try (SilentPeer silent = SilentPeer.afterHello(4)) {
+            caller.members(List.of(Member.of(2, echo.address()), Member.of(4, "127.0.0.1:" + silent.port())));
+            await().until(() -> silent.streams() == 1);
             Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
             for (int i = 0; i < 50; i++) {
-                caller.send(MUTE, large);
+                caller.send(SILENT, large);
                 caller.flush();
             }
 
@@ -101,11 +101,11 @@ class LatencyTest {
     @Test
     @DisplayName("is not longer because a snapshot is on its way")
     void isShortBesideASnapshot() throws InterruptedException {
-        Frame piece = Frames.sized(Lane.BULK, 1, 1 << 20);
+        Frame chunk = Frames.sized(Lane.BULK, 1, 1 << 20);
         long[] nanos = new long[1000];
         for (int i = 0; i < nanos.length; i++) {
             if (i % 10 == 0) {
-                caller.send(ECHO, piece);
+                caller.send(ECHO, chunk);
             }
             nanos[i] = roundTrips(Frames.sized(Lane.HEARTBEAT, 1, 64), 1)[0];
         }
@@ -137,7 +137,7 @@ class LatencyTest {
     }
 
     /** Sends back what is not a piece of a snapshot. */
-    private Transport.Receiver answering() {
+    private Transport.Receiver echoing() {
         return new Transport.Receiver() {
             @Override
             public void onFrame(NodeId from, int group, ByteBuffer payload) {

@@ -36,13 +36,13 @@ class LifecycleTest {
     /** About a second is promised; on a busy machine that is said with some room. What hangs, hangs much longer. */
     private static final Duration BOUND = Duration.ofSeconds(5);
 
-    private static final Pattern OURS = Pattern.compile("raft-.*|HTTP-Dispatcher|idle-timeout-task");
-    private static final Pattern OF_THE_CLIENT = Pattern.compile("HttpClient-.*");
+    private static final Pattern TRANSPORT_THREADS = Pattern.compile("raft-.*|HTTP-Dispatcher|idle-timeout-task");
+    private static final Pattern CLIENT_THREADS = Pattern.compile("HttpClient-.*");
 
     @Test
     @DisplayName("says so in one sentence if the port is taken, and leaves nothing behind")
-    void tellsOfATakenPort() throws IOException {
-        awaitNoThreads(OURS);
+    void reportsAPortInUse() throws IOException {
+        awaitNoThreads(TRANSPORT_THREADS);
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 HttpTransport transport = HttpTransport.builder()
                         .listen("127.0.0.1:" + other.getLocalPort())
@@ -53,7 +53,7 @@ class LifecycleTest {
                     .hasMessage("Cannot listen at 127.0.0.1:" + other.getLocalPort()
                             + ": the port is in use; stop the process using it, or choose another");
 
-            awaitNoThreads(OURS);
+            awaitNoThreads(TRANSPORT_THREADS);
         }
     }
 
@@ -64,30 +64,30 @@ class LifecycleTest {
         "nonsense, 'Cannot listen: ''nonsense'' is not an address: expected host:port'"
     })
     @DisplayName("says so in one sentence if the address is none of ours, and leaves nothing behind")
-    void tellsOfABadAddress(String address, String sentence) {
+    void reportsABadAddress(String address, String message) {
         try (HttpTransport transport =
                 HttpTransport.builder().listen(address).plainHttp().build()) {
             assertThatThrownBy(() -> transport.start(SELF, new Recorder()))
                     .isInstanceOf(TransportException.class)
-                    .hasMessageStartingWith(sentence);
+                    .hasMessageStartingWith(message);
 
-            awaitNoThreads(OURS);
+            awaitNoThreads(TRANSPORT_THREADS);
         }
     }
 
     @Test
     @DisplayName("is open to other machines without TLS only if that is allowed, and warns of it then")
-    void isCarefulWithoutTls() {
+    void needsPlainHttpToListenWithoutTls() {
         try (LogCapture log = new LogCapture();
-                HttpTransport careful =
+                HttpTransport strict =
                         HttpTransport.builder().listen("0.0.0.0:0").build();
-                HttpTransport careless =
+                HttpTransport permissive =
                         HttpTransport.builder().listen("0.0.0.0:0").plainHttp().build()) {
 
-            assertThatThrownBy(careful::bind)
+            assertThatThrownBy(strict::bind)
                     .isInstanceOf(TransportException.class)
                     .hasMessageStartingWith("Cannot listen at 0.0.0.0:0 without TLS");
-            careless.bind();
+            permissive.bind();
 
             assertThat(log.linesWith("can read and change all data")).hasSize(1);
         }
@@ -128,7 +128,7 @@ class LifecycleTest {
     @ValueSource(booleans = {false, true})
     @DisplayName("is closed within a second with open streams, and leaves no thread behind")
     void closesInTime(boolean secured, @TempDir Path directory) throws IOException {
-        awaitNoThreads(OURS);
+        awaitNoThreads(TRANSPORT_THREADS);
         Path secret = directory.resolve("secret");
         Files.writeString(secret, "a secret of the tests that is long enough");
         UnaryOperator<HttpTransport.Builder> security =
@@ -152,7 +152,7 @@ class LifecycleTest {
         });
 
         assertThat(spent).isLessThan(BOUND);
-        awaitNoThreads(OURS);
+        awaitNoThreads(TRANSPORT_THREADS);
         awaitNoClientThreads();
         assertThat(one.transport.links()).isEmpty();
     }
@@ -160,13 +160,13 @@ class LifecycleTest {
     @Test
     @DisplayName("is closed in time while it dials a peer that hangs")
     void closesInTimeWhileDialling() throws IOException {
-        try (MutePeer mute = MutePeer.fromTheStart()) {
+        try (SilentPeer silent = SilentPeer.fromTheStart()) {
             Server one = Server.start(1);
-            one.knows(Member.of(2, "127.0.0.1:" + mute.port()));
-            await().until(() -> mute.connections() > 0);
+            one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            await().until(() -> silent.connections() > 0);
 
             assertThat(timed(one::close)).isLessThan(BOUND);
-            awaitNoThreads(OURS);
+            awaitNoThreads(TRANSPORT_THREADS);
             awaitNoClientThreads();
         }
     }
@@ -197,7 +197,7 @@ class LifecycleTest {
     }
 
     static void awaitNoClientThreads() {
-        awaitNoThreads(OF_THE_CLIENT);
+        awaitNoThreads(CLIENT_THREADS);
     }
 
     private static Duration timed(Runnable work) {

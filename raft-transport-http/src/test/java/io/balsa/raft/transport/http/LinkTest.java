@@ -40,7 +40,7 @@ class LinkTest {
         await().until(() -> one.recorder.unreachable().contains(TWO));
 
         try (Server again = Server.start(2, address, settings -> settings)) {
-            again.knows(one.member());
+            again.setPeers(one.member());
             awaitDelivery(one, again, 2);
             awaitDelivery(again, one, 3);
             assertThat(one.link().connections()).isEqualTo(2);
@@ -56,7 +56,7 @@ class LinkTest {
 
         two.close();
         try (Server moved = Server.start(2)) {
-            one.knows(moved.member());
+            one.setPeers(moved.member());
 
             awaitDelivery(one, moved, 2);
             assertThat(one.link().address()).isEqualTo(moved.transport.address());
@@ -70,7 +70,7 @@ class LinkTest {
             Server.connect(one, two);
             awaitDelivery(one, two, 1);
 
-            one.knows(Member.of(2, Server.closedAddress()));
+            one.setPeers(Member.of(2, Server.closedAddress()));
             awaitDelivery(one, two, 2);
 
             assertThat(one.link().connections()).isEqualTo(1);
@@ -81,7 +81,7 @@ class LinkTest {
     @DisplayName("stays up when nothing is sent, also if the peer does not know us, and we are heard by nobody else")
     void staysUpWhenIdle() {
         try (Server two = Server.start(2)) {
-            one.knows(two.member());
+            one.setPeers(two.member());
             awaitDelivery(one, two, 1);
 
             await().during(Server.SILENCE.multipliedBy(6))
@@ -96,10 +96,10 @@ class LinkTest {
     @Test
     @DisplayName("to a peer that hangs from the start blocks nobody, and the peer is reported as unreachable")
     void doesNotBlockIfThePeerHangs() throws IOException {
-        try (MutePeer mute = MutePeer.fromTheStart();
+        try (SilentPeer silent = SilentPeer.fromTheStart();
                 Server impatient =
                         Server.start(3, "127.0.0.1:0", settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
-            impatient.knows(Member.of(2, "127.0.0.1:" + mute.port()));
+            impatient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
 
             for (int i = 0; i < 100; i++) {
@@ -114,9 +114,9 @@ class LinkTest {
     @Test
     @DisplayName("to a peer that reads nothing blocks nobody, drops what is too much, and is dialled again")
     void detectsAHalfOpenPeer() throws IOException {
-        try (MutePeer mute = MutePeer.afterHello(2)) {
-            one.knows(Member.of(2, "127.0.0.1:" + mute.port()));
-            await().until(() -> mute.streams() == 1);
+        try (SilentPeer silent = SilentPeer.afterHello(2)) {
+            one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            await().until(() -> silent.streams() == 1);
             Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
 
             for (int i = 0; i < 100; i++) {
@@ -126,19 +126,19 @@ class LinkTest {
             assertThat(one.link().dropped().queueFull()).isGreaterThan(50);
             await().until(() -> one.recorder.unreachable().contains(TWO));
             assertThat(one.link().dropped().linkLost()).isPositive();
-            await().until(() -> mute.connections() >= 2);
+            await().until(() -> silent.connections() >= 2);
         }
     }
 
     @Test
     @DisplayName("counts what it drops because a queue is full, for each lane")
-    void countsWhatDoesNotFit() throws IOException {
-        try (MutePeer mute = MutePeer.fromTheStart();
+    void countsQueueOverflows() throws IOException {
+        try (SilentPeer silent = SilentPeer.fromTheStart();
                 Server small = Server.start(
                         3,
                         "127.0.0.1:0",
                         settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
-            small.knows(Member.of(2, "127.0.0.1:" + mute.port()));
+            small.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             int fits = 1024 - WireFrame.OVERHEAD_BYTES;
 
             for (int i = 0; i < 5; i++) {
@@ -152,7 +152,7 @@ class LinkTest {
 
     @Test
     @DisplayName("drops a frame that is longer than a frame may be, and goes on")
-    void dropsWhatIsTooLong() {
+    void dropsAnOversizedFrame() {
         try (Server two = Server.start(2)) {
             Server.connect(one, two);
             awaitDelivery(one, two, 1);
@@ -221,9 +221,9 @@ class LinkTest {
 
     @Test
     @DisplayName("tells what it is at: its state, what waits, and how long a round trip takes")
-    void tellsHowItIs() throws IOException {
+    void reportsItsStatus() throws IOException {
         try (Server two = Server.start(2);
-                MutePeer mute = MutePeer.fromTheStart();
+                SilentPeer silent = SilentPeer.fromTheStart();
                 Server slow = Server.start(
                         3, "127.0.0.1:0", settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
             Server.connect(one, two);
@@ -234,7 +234,7 @@ class LinkTest {
             assertThat(one.link().state()).isEqualTo(LinkStatus.State.CONNECTED);
             await().until(() -> one.link().queuedBytes() == 0);
 
-            slow.knows(Member.of(2, "127.0.0.1:" + mute.port()));
+            slow.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             slow.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
 
             assertThat(slow.link().state()).isEqualTo(LinkStatus.State.CONNECTING);
@@ -248,14 +248,14 @@ class LinkTest {
     @DisplayName("to a peer that reads nothing takes no more memory than its queue may have, and a little")
     void boundsItsMemory() throws IOException {
         int bound = 4 << 20;
-        try (MutePeer mute = MutePeer.afterHello(2);
+        try (SilentPeer silent = SilentPeer.afterHello(2);
                 Server patient = Server.start(
                         3,
                         "127.0.0.1:0",
                         settings ->
                                 settings.maxQueueBytes(Lane.ENTRIES, bound).silenceTimeout(Duration.ofMinutes(1)))) {
-            patient.knows(Member.of(2, "127.0.0.1:" + mute.port()));
-            await().until(() -> mute.streams() == 1);
+            patient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            await().until(() -> silent.streams() == 1);
             patient.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
             long before = usedAfterCollection();
 
@@ -275,10 +275,10 @@ class LinkTest {
 
     @Test
     @DisplayName("to an address that is none is no reason to fail, but said")
-    void sparesTheOthersABadAddress() {
+    void ignoresAnInvalidAddress() {
         try (LogCapture log = new LogCapture();
                 Server two = Server.start(2)) {
-            one.knows(two.member(), Member.of(3, "nowhere"));
+            one.setPeers(two.member(), Member.of(3, "nowhere"));
 
             awaitDelivery(one, two, 1);
 

@@ -137,7 +137,7 @@ class MountedTest {
                 Server two = Server.start(2)) {
             serve(server, mounted);
             mounted.start(SELF, recorder);
-            two.knows(Member.of(1, addressOf(server)));
+            two.setPeers(Member.of(1, addressOf(server)));
 
             await().until(() -> !log.linesWith(reason).isEmpty());
         } finally {
@@ -161,7 +161,7 @@ class MountedTest {
 
     private static void connect(HttpTransport mounted, HttpServer server, Server two) {
         mounted.members(List.of(two.member()));
-        two.knows(Member.of(1, addressOf(server)));
+        two.setPeers(Member.of(1, addressOf(server)));
     }
 
     private void awaitBothWays(HttpTransport mounted, Server two) {

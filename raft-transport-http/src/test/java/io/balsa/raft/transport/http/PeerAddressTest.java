@@ -66,7 +66,7 @@ class PeerAddressTest {
     void isLearnedOnlyFromAValidHello(String header, String value, int dropped) throws IOException {
         try (Server nine = Server.start(9);
                 RawPeer peer = new RawPeer(one.transport.port())) {
-            Map<String, String> hello = RawPeer.helloBut(Hello.ADDRESS, nine.transport.address());
+            Map<String, String> hello = RawPeer.helloWith(Hello.ADDRESS, nine.transport.address());
             hello.put(header, value);
             peer.sayHello(hello);
 
@@ -97,11 +97,11 @@ class PeerAddressTest {
     @Test
     void thatWasLearnedIsGivenUpWhenTheMemberReturnsToItsOwn() {
         String listed = Server.closedAddress();
-        one.knows(Member.of(2, listed));
+        one.setPeers(Member.of(2, listed));
         try (Server copy = Server.start(2)) {
             introduce(copy, one);
             TlsTest.awaitDelivery(one, copy, 1);
-            copy.knows();
+            copy.setPeers();
 
             try (Server member = Server.start(2, listed, settings -> settings)) {
                 introduce(member, one);
@@ -153,7 +153,7 @@ class PeerAddressTest {
 
     private static void introduce(Server server, Server to) {
         server.transport.advertise(server.transport.address());
-        server.knows(to.member());
+        server.setPeers(to.member());
     }
 
     private static HttpTransport bound() {

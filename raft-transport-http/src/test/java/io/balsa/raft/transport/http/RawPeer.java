@@ -16,7 +16,7 @@ import java.util.Map;
 final class RawPeer implements AutoCloseable {
 
     /** The head of an answer. */
-    record Answer(int status, Map<String, String> headers) {
+    record Response(int status, Map<String, String> headers) {
 
         /** The permit to open a stream. */
         String session() {
@@ -24,7 +24,7 @@ final class RawPeer implements AutoCloseable {
         }
     }
 
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     /** After {@code HTTP/1.1} and a space. */
     private static final int STATUS_AT = 9;
@@ -37,7 +37,7 @@ final class RawPeer implements AutoCloseable {
 
     RawPeer(Socket connected) throws IOException {
         socket = connected;
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
     }
 
     /** The headers of a flawless hello of node 9 to node 1. */
@@ -54,13 +54,13 @@ final class RawPeer implements AutoCloseable {
     }
 
     /** A flawless hello but for one header. */
-    static Map<String, String> helloBut(String header, String value) {
+    static Map<String, String> helloWith(String header, String value) {
         Map<String, String> headers = hello();
         headers.put(header, value);
         return headers;
     }
 
-    Answer sayHello(Map<String, String> headers) throws IOException {
+    Response sayHello(Map<String, String> headers) throws IOException {
         StringBuilder request =
                 new StringBuilder("POST /raft/v1/hello HTTP/1.1\r\nHost: test\r\nContent-Length: 0\r\n");
         headers.forEach(
@@ -93,7 +93,7 @@ final class RawPeer implements AutoCloseable {
     }
 
     /** Waits until the other side closes, and tells whether it said nothing before. */
-    boolean isClosedWithoutAWord() throws IOException {
+    boolean isClosedWithoutResponse() throws IOException {
         try {
             return socket.getInputStream().read() < 0;
         } catch (SocketTimeoutException e) {
@@ -103,7 +103,7 @@ final class RawPeer implements AutoCloseable {
         }
     }
 
-    private Answer readHead() throws IOException {
+    private Response readHead() throws IOException {
         String head = readHead(socket.getInputStream());
         List<String> lines = head.lines().filter(line -> !line.isEmpty()).toList();
         Map<String, String> headers = new LinkedHashMap<>();
@@ -113,7 +113,7 @@ final class RawPeer implements AutoCloseable {
                     line.substring(0, colon).toLowerCase(Locale.ROOT),
                     line.substring(colon + 1).trim());
         }
-        return new Answer(Integer.parseInt(lines.get(0).substring(STATUS_AT, STATUS_AT + 3)), headers);
+        return new Response(Integer.parseInt(lines.get(0).substring(STATUS_AT, STATUS_AT + 3)), headers);
     }
 
     /** Everything up to the empty line; empty at the end of the stream. */

@@ -16,29 +16,29 @@ final class Recorder implements Receiver {
     private final List<Received> frames = new ArrayList<>();
     private final List<NodeId> unreachable = new ArrayList<>();
     private final List<NodeId> gone = new ArrayList<>();
-    private final Semaphore mayTake = new Semaphore(1);
+    private final Semaphore permit = new Semaphore(1);
 
-    /** Is slow with the next frame, as if a thread had no processor: takes it when {@link #hurry} is called. */
-    void dawdle() {
-        mayTake.acquireUninterruptibly();
+    /** Is slow with the next frame, as if a thread had no processor: takes it when {@link #resume} is called. */
+    void pause() {
+        permit.acquireUninterruptibly();
     }
 
-    void hurry() {
-        mayTake.release();
+    void resume() {
+        permit.release();
     }
 
     /** Whether a frame has come that is not taken yet. */
-    boolean dawdles() {
-        return mayTake.hasQueuedThreads();
+    boolean hasBlockedFrame() {
+        return permit.hasQueuedThreads();
     }
 
     @Override
     public void onFrame(NodeId from, int group, ByteBuffer payload) {
-        mayTake.acquireUninterruptibly();
+        permit.acquireUninterruptibly();
         synchronized (this) {
             frames.add(new Received(from, group, payload));
         }
-        mayTake.release();
+        permit.release();
     }
 
     @Override

@@ -20,13 +20,13 @@ class RefusalLogTest {
         log.close();
     }
 
-    private void refuse(String whom) {
-        refusals.refused(whom, "why not", nowNanos);
+    private void refuse(String client) {
+        refusals.refused(client, "why not", nowNanos);
     }
 
     @Test
     @DisplayName("has each of them once, until he was let in or ten minutes have passed")
-    void saysItOnce() {
+    void logsEachClientOnce() {
         refuse("n2");
         refuse("n2");
         assertThat(log.linesWith("n1: rejected n2: why not")).hasSize(1);
@@ -42,7 +42,7 @@ class RefusalLogTest {
 
     @Test
     @DisplayName("cannot be filled by those who call themselves something new each time, but counts them")
-    void cannotBeFilled() {
+    void limitsItsRate() {
         for (int i = 0; i < 1000; i++) {
             refuse("stranger " + i);
         }

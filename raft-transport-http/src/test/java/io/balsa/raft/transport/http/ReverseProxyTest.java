@@ -59,8 +59,8 @@ class ReverseProxyTest {
                     program,
                     snippet(program, mode).replace("10.0.0.1:7001", front).replace("127.0.0.1:7101", back));
             try {
-                one.knows(Member.of(2, front));
-                two.knows(one.member());
+                one.setPeers(Member.of(2, front));
+                two.setPeers(one.member());
                 TlsTest.awaitDelivery(one, two, 0);
 
                 sendEachOnce(one, two);

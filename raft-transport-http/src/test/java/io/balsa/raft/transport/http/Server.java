@@ -47,15 +47,15 @@ final class Server implements AutoCloseable {
     }
 
     static void connect(Server one, Server two) {
-        one.knows(two.member());
-        two.knows(one.member());
+        one.setPeers(two.member());
+        two.setPeers(one.member());
     }
 
     Member member() {
         return new Member(id, transport.address());
     }
 
-    void knows(Member... peers) {
+    void setPeers(Member... peers) {
         transport.members(List.of(peers));
     }
 

@@ -45,7 +45,7 @@ class SharedSecretTest {
 
     @Test
     @DisplayName("talks to others that know it, encrypted")
-    void right() throws IOException {
+    void connectsWithTheSameSecret() throws IOException {
         try (Server two = server(2, Optional.of(SECRET + "\n"))) {
             Server.connect(one, two);
 
@@ -56,7 +56,7 @@ class SharedSecretTest {
 
     @Test
     @DisplayName("turns away who knows another")
-    void wrong() throws IOException {
+    void rejectsAnotherSecret() throws IOException {
         try (Server two = server(2, Optional.of(OTHER))) {
             Server.connect(one, two);
 
@@ -71,7 +71,7 @@ class SharedSecretTest {
 
     @Test
     @DisplayName("turns away who knows none")
-    void missing() throws IOException {
+    void rejectsAPeerWithoutASecret() throws IOException {
         try (Server two = server(2, Optional.empty())) {
             Server.connect(one, two);
 
@@ -84,7 +84,7 @@ class SharedSecretTest {
 
     @Test
     @DisplayName("accepts a second one, so that it can be replaced")
-    void second() throws IOException {
+    void acceptsASecondSecret() throws IOException {
         try (Server two = server(2, Optional.of(OTHER + "\n" + SECRET));
                 Server three = server(3, Optional.of(SECRET + "\n" + OTHER))) {
             Server.connect(two, three);
@@ -97,7 +97,7 @@ class SharedSecretTest {
     @ParameterizedTest
     @CsvSource({"'', no secret found", "too-short, a secret needs at least 32 random characters"})
     @DisplayName("does not start with a bad one")
-    void bad(String content, String reason) {
+    void refusesAnInvalidFile(String content, String reason) {
         assertThatThrownBy(() -> server(2, Optional.of(content)))
                 .isInstanceOf(TransportException.class)
                 .hasMessageStartingWith("Cannot use TLS: ")

@@ -46,7 +46,7 @@ class TlsTest {
 
     @Test
     @DisplayName("that has its certificate is let in, and lets others in")
-    void isLetIn() throws Exception {
+    void connectsWithAValidCertificate() throws Exception {
         try (Server two = server(2, Optional.of(authority.tls(authority.issue(2))))) {
             Server.connect(one, two);
 
@@ -83,7 +83,7 @@ class TlsTest {
     @Test
     @DisplayName("without a certificate gets nowhere")
     void needsACertificate() throws Exception {
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 Tls.context(authority.context(Optional.empty())),
                 "n1: rejected a peer claiming to be test/n2/2: no certificate was presented",
                 "the peer rejected this node: no certificate was presented");
@@ -94,7 +94,7 @@ class TlsTest {
     void refusesAnotherAuthority() throws Exception {
         TestAuthority.Issued foreign = new TestAuthority("other", directory).issue(2);
 
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 Tls.pem(foreign.certificateFile(), foreign.keyFile(), authority.file()),
                 "n1: rejected a server at localhost: its certificate (CN=test/2) is not signed by a trusted CA",
                 NOT_ACCEPTED);
@@ -109,7 +109,7 @@ class TlsTest {
         TestAuthority other = new TestAuthority("other", directory);
         TestAuthority.Issued issued = authority.issue(2);
 
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 Tls.pem(issued.certificateFile(), issued.keyFile(), other.file()),
                 "n1: cannot send to n2",
                 "the peer is not trusted: its certificate (CN=test/1) is not signed by a trusted CA");
@@ -118,7 +118,7 @@ class TlsTest {
     @Test
     @DisplayName("with the certificate of another node gets nowhere")
     void refusesAnotherNode() throws Exception {
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 authority.tls(authority.issue(3)),
                 "n1: rejected a peer claiming to be test/n2/2: its certificate (CN=test/3) is not for n2 of cluster"
                         + " 'test'",
@@ -130,7 +130,7 @@ class TlsTest {
     @Test
     @DisplayName("with the certificate of another cluster gets nowhere")
     void refusesAnotherCluster() throws Exception {
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://orders/2", Duration.ofDays(90))),
                 "n1: rejected a peer claiming to be test/n2/2: its certificate (CN=orders/2) is not for n2 of"
                         + " cluster 'test'",
@@ -140,7 +140,7 @@ class TlsTest {
     @Test
     @DisplayName("whose certificate has expired gets nowhere")
     void refusesAnExpiredCertificate() throws Exception {
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://test/2", Duration.ofDays(-1))),
                 "n1: rejected a server at localhost: its certificate (CN=test/2) expired on 20",
                 NOT_ACCEPTED);
@@ -151,7 +151,7 @@ class TlsTest {
     @Test
     @DisplayName("does not talk to one without, in either direction")
     void needsTlsOnBothSides() {
-        seeRefusals(
+        assertBothSidesLogRefusal(
                 null,
                 "n1: cannot send to n2 at",
                 "the peer closed the connection without a response; it may require TLS");
@@ -160,9 +160,9 @@ class TlsTest {
 
     @Test
     @DisplayName("whose address asks for TLS is not dialled without")
-    void isNotDialledInTheOpen() {
+    void doesNotDialHttpsWithoutTls() {
         try (Server plain = server(3, Optional.empty())) {
-            plain.knows(new Member(one.id, "https://" + one.transport.address()));
+            plain.setPeers(new Member(one.id, "https://" + one.transport.address()));
 
             assertThat(log.linesWith("n3: cannot send to n1: https://")).hasSize(1);
             assertThat(plain.transport.links()).isEmpty();
@@ -178,7 +178,7 @@ class TlsTest {
 
             eight.beginStream(session);
 
-            assertThat(eight.isClosedWithoutAWord()).isTrue();
+            assertThat(eight.isClosedWithoutResponse()).isTrue();
         }
     }
 
@@ -190,7 +190,7 @@ class TlsTest {
     }
 
     /** Both sides try, and say why they do not get there. */
-    private void seeRefusals(@Nullable Tls tls, String atOne, String atTwo) {
+    private void assertBothSidesLogRefusal(@Nullable Tls tls, String atOne, String atTwo) {
         try (Server two = server(2, Optional.ofNullable(tls))) {
             Server.connect(one, two);
 

@@ -70,10 +70,10 @@ class ValuesTest {
     @Test
     @DisplayName("Of two ranges of versions the highest common one is chosen")
     void choosesTheHighestCommonVersion() {
-        assertThat(new Protocols(1, 3).chosenWith(new Protocols(2, 5))).contains(3);
-        assertThat(new Protocols(1, 1).chosenWith(new Protocols(1, 1))).contains(1);
-        assertThat(new Protocols(1, 1).chosenWith(new Protocols(2, 3))).isEmpty();
-        assertThat(new Protocols(4, 5).chosenWith(new Protocols(2, 3))).isEmpty();
+        assertThat(new ProtocolRange(1, 3).highestCommon(new ProtocolRange(2, 5))).contains(3);
+        assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(1, 1))).contains(1);
+        assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(2, 3))).isEmpty();
+        assertThat(new ProtocolRange(4, 5).highestCommon(new ProtocolRange(2, 3))).isEmpty();
     }
 
     @Test
@@ -159,7 +159,7 @@ class ValuesTest {
     @Test
     @DisplayName("A keep-alive is read as it was written, and nothing else is one")
     void readsKeepAlives() throws FrameException {
-        KeepAlive keepAlive = new KeepAlive(5, List.of(new KeepAlive.Heard(1, 2, 3), new KeepAlive.Heard(-4, 5, 6)));
+        KeepAlive keepAlive = new KeepAlive(5, List.of(new KeepAlive.Ack(1, 2, 3), new KeepAlive.Ack(-4, 5, 6)));
 
         assertThat(KeepAlive.decode(keepAlive.encode())).isEqualTo(keepAlive);
         for (int length : new int[] {0, 7, 9, 24, 57}) {
@@ -170,14 +170,14 @@ class ValuesTest {
 
     @Test
     @DisplayName("What was said last about a subject is no news")
-    void tellsNews() {
-        Transitions transitions = new Transitions();
+    void reportsOnlyChanges() {
+        LogDeduplicator logged = new LogDeduplicator();
 
-        assertThat(transitions.isNews("n1", "down")).isTrue();
-        assertThat(transitions.isNews("n1", "down")).isFalse();
-        assertThat(transitions.isNews("n2", "down")).isTrue();
-        assertThat(transitions.isNews("n1", "up")).isTrue();
-        transitions.forget("n1");
-        assertThat(transitions.isNews("n1", "up")).isTrue();
+        assertThat(logged.hasChanged("n1", "down")).isTrue();
+        assertThat(logged.hasChanged("n1", "down")).isFalse();
+        assertThat(logged.hasChanged("n2", "down")).isTrue();
+        assertThat(logged.hasChanged("n1", "up")).isTrue();
+        logged.forget("n1");
+        assertThat(logged.hasChanged("n1", "up")).isTrue();
     }
 }

@@ -134,7 +134,7 @@ class WireFuzzTest {
             if (random.nextInt(3) > 0) {
                 mutate(frame);
                 if (random.nextBoolean()) {
-                    mend(frame);
+                    recomputeChecksum(frame);
                 }
             }
             out.writeBytes(frame);
@@ -158,7 +158,7 @@ class WireFuzzTest {
     }
 
     /** The checksum is right again, so that what is behind it is reached too. */
-    private static void mend(byte[] frame) {
+    private static void recomputeChecksum(byte[] frame) {
         CRC32C crc = new CRC32C();
         int end = frame.length - WireFrame.TRAILER_BYTES;
         crc.update(frame, 0, end);

@@ -12,11 +12,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Says of certificates what an operator must know, in words that are fit for a log line. */
-final class CertificateWords {
+final class CertificateText {
 
     private static final int MAX_LENGTH = 200;
 
-    private CertificateWords() {}
+    private CertificateText() {}
 
     static String subjectOf(X509Certificate certificate) {
         return printable(certificate.getSubjectX500Principal().getName());
@@ -38,7 +38,7 @@ final class CertificateWords {
     }
 
     /** Why a certificate was not accepted: "its certificate …". */
-    static String complaint(List<X509Certificate> chain, CertificateException reason) {
+    static String describeRejection(List<X509Certificate> chain, CertificateException reason) {
         String its = "its certificate (" + subjectOf(chain.get(0)) + ") ";
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException

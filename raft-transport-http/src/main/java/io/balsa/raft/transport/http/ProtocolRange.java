@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
  * @param lowest at least 1
  * @param highest at least the lowest
  */
-record Protocols(int lowest, int highest) {
+record ProtocolRange(int lowest, int highest) {
 
     /** What this code speaks. */
-    static final Protocols OURS = new Protocols(1, 1);
+    static final ProtocolRange SUPPORTED = new ProtocolRange(1, 1);
 
     private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
 
-    Protocols {
+    ProtocolRange {
         if (lowest < 1 || highest < lowest) {
             throw new IllegalArgumentException(lowest + "-" + highest + " is not a valid version range");
         }
@@ -28,16 +28,16 @@ record Protocols(int lowest, int highest) {
      *
      * @throws IllegalArgumentException if it is none
      */
-    static Protocols parse(String text) {
+    static ProtocolRange parse(String text) {
         Matcher range = WRITTEN.matcher(text);
         if (!range.matches()) {
             throw new IllegalArgumentException("malformed version range");
         }
-        return new Protocols(Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)));
+        return new ProtocolRange(Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)));
     }
 
     /** The highest version that both speak. */
-    Optional<Integer> chosenWith(Protocols other) {
+    Optional<Integer> highestCommon(ProtocolRange other) {
         int chosen = Math.min(highest, other.highest);
         return chosen < Math.max(lowest, other.lowest) ? Optional.empty() : Optional.of(chosen);
     }

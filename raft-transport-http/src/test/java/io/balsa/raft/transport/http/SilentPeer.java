@@ -13,26 +13,26 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A peer whose machine hangs: connections are accepted, for the kernel does that, but nothing is read. It may say hello
  * before it falls silent.
  */
-final class MutePeer implements AutoCloseable {
+final class SilentPeer implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final AtomicInteger streams = new AtomicInteger();
-    private final String helloAnswer;
+    private final String helloResponse;
 
     /** Not even a hello is answered. */
-    static MutePeer fromTheStart() throws IOException {
-        return new MutePeer("");
+    static SilentPeer fromTheStart() throws IOException {
+        return new SilentPeer("");
     }
 
     /** Answers hellos as this node, and then reads nothing of the stream. */
-    static MutePeer afterHello(long node) throws IOException {
-        return new MutePeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE + ": 1\r\n"
+    static SilentPeer afterHello(long node) throws IOException {
+        return new SilentPeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE + ": 1\r\n"
                 + Hello.SESSION + ": 77\r\n\r\n");
     }
 
-    private MutePeer(String helloAnswer) throws IOException {
-        this.helloAnswer = helloAnswer;
+    private SilentPeer(String helloResponse) throws IOException {
+        this.helloResponse = helloResponse;
         startDaemon(this::accept);
     }
 
@@ -61,8 +61,8 @@ final class MutePeer implements AutoCloseable {
             while (!listener.isClosed()) {
                 Socket connection = listener.accept();
                 connections.add(connection);
-                if (!helloAnswer.isEmpty()) {
-                    startDaemon(() -> answerHellos(connection));
+                if (!helloResponse.isEmpty()) {
+                    startDaemon(() -> respondToHellos(connection));
                 }
             }
         } catch (IOException e) {
@@ -70,11 +70,11 @@ final class MutePeer implements AutoCloseable {
         }
     }
 
-    private void answerHellos(Socket connection) {
+    private void respondToHellos(Socket connection) {
         try {
             String head = RawPeer.readHead(connection.getInputStream());
             while (head.startsWith("POST " + Hello.PATH) && streams.get() == 0) {
-                connection.getOutputStream().write(helloAnswer.getBytes(StandardCharsets.US_ASCII));
+                connection.getOutputStream().write(helloResponse.getBytes(StandardCharsets.US_ASCII));
                 head = RawPeer.readHead(connection.getInputStream());
             }
             if (head.startsWith("POST " + StreamHandler.PATH)) {

@@ -15,51 +15,51 @@ import javax.net.ssl.TrustManager;
  * For a client that speaks plain HTTP only. One that is given no context makes the JDK's own, whether it needs it or not: more
  * than a hundred certificates are read for that and all of TLS is loaded, which takes much longer than all else in the client.
  */
-final class NoTls extends SSLContext {
+final class DisabledSslContext extends SSLContext {
 
-    NoTls() {
-        super(new Nothing(), null, "none");
+    DisabledSslContext() {
+        super(new DisabledSpi(), null, "none");
     }
 
-    private static final class Nothing extends SSLContextSpi {
+    private static final class DisabledSpi extends SSLContextSpi {
 
-        private static IllegalStateException refusal() {
+        private static IllegalStateException unsupported() {
             return new IllegalStateException("this client has no TLS");
         }
 
         @Override
         protected void engineInit(KeyManager[] keys, TrustManager[] authorities, SecureRandom random) {
-            throw refusal();
+            throw unsupported();
         }
 
         @Override
         protected SSLSocketFactory engineGetSocketFactory() {
-            throw refusal();
+            throw unsupported();
         }
 
         @Override
         protected SSLServerSocketFactory engineGetServerSocketFactory() {
-            throw refusal();
+            throw unsupported();
         }
 
         @Override
         protected SSLEngine engineCreateSSLEngine() {
-            throw refusal();
+            throw unsupported();
         }
 
         @Override
         protected SSLEngine engineCreateSSLEngine(String host, int port) {
-            throw refusal();
+            throw unsupported();
         }
 
         @Override
         protected SSLSessionContext engineGetServerSessionContext() {
-            throw refusal();
+            throw unsupported();
         }
 
         @Override
         protected SSLSessionContext engineGetClientSessionContext() {
-            throw refusal();
+            throw unsupported();
         }
 
         /** Whoever looks what it can do finds nothing. */

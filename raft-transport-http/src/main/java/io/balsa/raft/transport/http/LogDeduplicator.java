@@ -9,14 +9,14 @@ import java.util.Map;
  *
  * <p>Safe for any number of threads.
  */
-final class Transitions {
+final class LogDeduplicator {
 
     private static final int MAX_SUBJECTS = 256;
 
     private final Map<String, String> last = new LinkedHashMap<>();
 
     /** Whether this is news about the subject. */
-    synchronized boolean isNews(String subject, String state) {
+    synchronized boolean hasChanged(String subject, String state) {
         if (state.equals(last.remove(subject))) {
             last.put(subject, state);
             return false;

@@ -24,21 +24,21 @@ import java.util.function.Predicate;
  * @param executor writes what the thread that flushes should not
  * @param timer its one thread does everything that happens to a link
  * @param receiver is told when a link has ended
- * @param transitions what was logged last about each link
+ * @param logged what was logged last about each link
  * @param keepAlives what to tell a peer to show that we live
- * @param hears whether there is a stream from a peer, of which something may still come
+ * @param hasInboundStream whether there is a stream from a peer, of which something may still come
  * @param addresses where to dial each peer; holds only addresses that {@link Address#ofPeer} accepted
  */
-record LinkParts(
+record LinkServices(
         NodeIdentity self,
         HttpTransportOptions options,
         Dialer dialer,
         Executor executor,
         ScheduledExecutorService timer,
         Receiver receiver,
-        Transitions transitions,
+        LogDeduplicator logged,
         Function<NodeId, KeepAlive> keepAlives,
-        Predicate<NodeId> hears,
+        Predicate<NodeId> hasInboundStream,
         AddressBook addresses) {
 
     Optional<Address> addressOf(NodeId peer) {

@@ -17,54 +17,54 @@ import java.net.Socket;
  *
  * <p>All methods are for the timer thread.
  */
-final class LossReport {
+final class PeerLossDetector {
 
     /**
      * How long to wait for the refusal. Shorter than the first interval after which a system repeats its attempt, a second:
      * within that, the only thing that it can report is that it was refused.
      */
-    private static final int PATIENCE_MILLIS = 500;
+    private static final int CONNECT_TIMEOUT_MILLIS = 500;
 
     private final NodeId peer;
-    private final LinkParts parts;
+    private final LinkServices services;
     private boolean lost; // our main stream, or there never was one that could be made
-    private boolean there; // the peer was, and nobody but itself has ended that since
+    private boolean wasAlive; // the peer was, and nobody but itself has ended that since
 
-    LossReport(NodeId peer, LinkParts parts) {
+    PeerLossDetector(NodeId peer, LinkServices services) {
         this.peer = peer;
-        this.parts = parts;
+        this.services = services;
     }
 
     /** Our main stream is open, so there is a peer. */
     void opened() {
         lost = false;
-        there = true;
+        wasAlive = true;
     }
 
     /** We are about to end a stream on which the peer does not answer, for this reason. That tells nothing of its process. */
-    String ofSilence() {
-        there = false;
-        return "the peer has been silent for " + parts.silenceTimeout().toMillis() + " ms";
+    String timedOut() {
+        wasAlive = false;
+        return "the peer has been silent for " + services.silenceTimeout().toMillis() + " ms";
     }
 
     /** There is no stream to the peer any more, or still none. */
     void lost(Address address) {
         lost = true;
-        parts.receiver().onUnreachable(peer);
-        look(address);
+        services.receiver().onUnreachable(peer);
+        probeIfSuspect(address);
     }
 
     /** The peer has ended a stream to us. There was one, so there was a peer, whether or not we have ever reached it. */
-    void left(Address address) {
-        there = true;
-        look(address);
+    void inboundClosed(Address address) {
+        wasAlive = true;
+        probeIfSuspect(address);
     }
 
-    private void look(Address address) {
+    private void probeIfSuspect(Address address) {
         if (isSuspect()) {
-            parts.executor().execute(() -> {
+            services.executor().execute(() -> {
                 if (isRefusedAt(address)) {
-                    parts.timer().execute(this::refused);
+                    services.timer().execute(this::refused);
                 }
             });
         }
@@ -72,13 +72,13 @@ final class LossReport {
 
     private void refused() {
         if (isSuspect()) {
-            there = false;
-            parts.receiver().onGone(peer);
+            wasAlive = false;
+            services.receiver().onGone(peer);
         }
     }
 
     private boolean isSuspect() {
-        return there && lost && !parts.hears().test(peer);
+        return wasAlive && lost && !services.hasInboundStream().test(peer);
     }
 
     /** Not by the HTTP client, which does not tell a refusal from other reasons for which there is no connection. */
@@ -88,7 +88,7 @@ final class LossReport {
             return false;
         }
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(resolved, PATIENCE_MILLIS);
+            socket.connect(resolved, CONNECT_TIMEOUT_MILLIS);
             return false;
         } catch (ConnectException e) {
             return true;

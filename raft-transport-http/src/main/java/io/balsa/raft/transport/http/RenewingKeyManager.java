@@ -14,60 +14,60 @@ import org.jspecify.annotations.Nullable;
  * Shows the certificate that is ours now, to everybody: also to a server that does not know its authority, for then that one
  * can say so. The JDK's own would show none.
  */
-final class CurrentKey extends X509ExtendedKeyManager {
+final class RenewingKeyManager extends X509ExtendedKeyManager {
 
-    private static final String NAME = "ours";
+    private static final String ALIAS = "ours";
 
     private final Supplier<Credentials> credentials;
 
-    CurrentKey(Supplier<Credentials> credentials) {
+    RenewingKeyManager(Supplier<Credentials> credentials) {
         this.credentials = credentials;
     }
 
-    private @Nullable String nameIf(String... keyTypes) {
-        return Arrays.asList(keyTypes).contains(credentials.get().key().getAlgorithm()) ? NAME : null;
+    private @Nullable String aliasFor(String... keyTypes) {
+        return Arrays.asList(keyTypes).contains(credentials.get().key().getAlgorithm()) ? ALIAS : null;
     }
 
     @Override
-    public X509Certificate[] getCertificateChain(String name) {
+    public X509Certificate[] getCertificateChain(String alias) {
         return credentials.get().chain().toArray(X509Certificate[]::new);
     }
 
     @Override
-    public PrivateKey getPrivateKey(String name) {
+    public PrivateKey getPrivateKey(String alias) {
         return credentials.get().key();
     }
 
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return nameIf(keyTypes);
+        return aliasFor(keyTypes);
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return nameIf(keyType);
+        return aliasFor(keyType);
     }
 
     @Override
     public @Nullable String chooseClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return nameIf(keyTypes);
+        return aliasFor(keyTypes);
     }
 
     @Override
     public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return nameIf(keyType);
+        return aliasFor(keyType);
     }
 
     @Override
     public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-        return new String[] {NAME};
+        return new String[] {ALIAS};
     }
 
     @Override
     public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-        return new String[] {NAME};
+        return new String[] {ALIAS};
     }
 }

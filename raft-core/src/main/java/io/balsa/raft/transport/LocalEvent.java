@@ -12,10 +12,10 @@ import java.util.Optional;
  * @param to who is told
  * @param peer whom the frame is from, or who is unreachable
  */
-record LocalParcel(long dueNanos, long sequence, LocalServer to, NodeId peer, Optional<Frame> frame)
-        implements Comparable<LocalParcel> {
+record LocalEvent(long dueNanos, long sequence, LocalServer to, NodeId peer, Optional<Frame> frame)
+        implements Comparable<LocalEvent> {
 
-    void handOver() {
+    void deliver() {
         if (frame.isPresent()) {
             // A copy for each: the receiver owns its bytes, and the sender's go to others, too.
             to.receiver().onFrame(peer, frame.get().group(), frame.get().joined());
@@ -26,7 +26,7 @@ record LocalParcel(long dueNanos, long sequence, LocalServer to, NodeId peer, Op
     }
 
     @Override
-    public int compareTo(LocalParcel other) {
+    public int compareTo(LocalEvent other) {
         int byTime = Long.signum(dueNanos - other.dueNanos); // not Long.compare: nanoTime may overflow
         return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
     }

@@ -11,15 +11,15 @@ import org.slf4j.LoggerFactory;
  * Warns of a name service that is slow to tell the name of an address. The JDK's HTTPS server asks for that before it says a word to
  * anybody who connects, and nobody can keep it from doing so: if the answer takes long enough, no connection is ever made.
  */
-final class NameService {
+final class ReverseDnsCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final Duration SLOW = Duration.ofMillis(500);
 
-    private NameService() {}
+    private ReverseDnsCheck() {}
 
     /** Asks for the name of a peer, as the server will when it connects. May take long. */
-    static void tryOut(NodeId self, Address peer) {
+    static void warnIfSlow(NodeId self, Address peer) {
         try {
             byte[] address = InetAddress.getByName(peer.host()).getAddress();
             long start = System.nanoTime();

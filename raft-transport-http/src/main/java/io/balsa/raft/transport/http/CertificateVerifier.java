@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 
 /** Decides whose certificates are accepted. Safe for any number of threads. */
-interface Authorities {
+interface CertificateVerifier {
 
     /**
      * Checks the certificate of a server that we have dialled.
@@ -14,8 +14,8 @@ interface Authorities {
      * @param type how the connection is protected, as TLS calls it
      * @param engine knows which host was dialled
      */
-    void checkDialled(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException;
+    void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException;
 
     /** Checks the certificate of a server that has dialled us, when it connects and whenever we want to know again. */
-    void checkDialler(X509Certificate[] chain, String type) throws CertificateException;
+    void verifyClient(X509Certificate[] chain, String type) throws CertificateException;
 }

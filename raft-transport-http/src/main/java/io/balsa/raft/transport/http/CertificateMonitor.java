@@ -10,52 +10,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sees to it that new certificates are used, and says in time that the old one expires. For one thread at a time. */
-final class CertificateWatch {
+final class CertificateMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final long DAYS_OF_WARNING = 14;
 
     private final NodeId self;
     private final TlsLayer tls;
-    private final Transitions transitions = new Transitions();
-    private String complaint = "";
+    private final LogDeduplicator logged = new LogDeduplicator();
+    private String lastError = "";
 
-    CertificateWatch(NodeId self, TlsLayer tls) {
+    CertificateMonitor(NodeId self, TlsLayer tls) {
         this.self = self;
         this.tls = tls;
     }
 
     /** Looks at the files, and at the clock: whether there is a new certificate. */
-    boolean look() {
+    boolean check() {
         boolean renewed = false;
-        String now = "";
+        String error = "";
         try {
             renewed = tls.refresh();
         } catch (IOException e) {
-            now = String.valueOf(e.getMessage());
+            error = String.valueOf(e.getMessage());
         }
         // Files are replaced one after the other: what is still wrong at the second look is wrong.
-        if (!now.isEmpty() && now.equals(complaint) && transitions.isNews("files", now)) {
-            LOG.warn("{}: cannot load the new certificate, keeping the current one: {}", self, now);
-        } else if (now.isEmpty()) {
-            transitions.forget("files");
+        if (!error.isEmpty() && error.equals(lastError) && logged.hasChanged("files", error)) {
+            LOG.warn("{}: cannot load the new certificate, keeping the current one: {}", self, error);
+        } else if (error.isEmpty()) {
+            logged.forget("files");
         }
-        complaint = now;
+        lastError = error;
         if (renewed) {
             LOG.info(
                     "{}: loaded a new certificate: {}",
                     self,
-                    tls.own().map(CertificateWatch::describe).orElse(""));
+                    tls.own().map(CertificateMonitor::describe).orElse(""));
         }
-        warn();
+        warnOfProblems();
         return renewed;
     }
 
-    private void warn() {
-        Optional<String> flaw = tls.flaw();
-        if (flaw.isPresent()) {
-            if (transitions.isNews("flaw", flaw.get())) {
-                LOG.warn("{}: peers will reject this node: {}; replace the certificate", self, flaw.get());
+    private void warnOfProblems() {
+        Optional<String> problem = tls.certificateProblem();
+        if (problem.isPresent()) {
+            if (logged.hasChanged("flaw", problem.get())) {
+                LOG.warn("{}: peers will reject this node: {}; replace the certificate", self, problem.get());
             }
             return;
         }
@@ -66,13 +66,13 @@ final class CertificateWatch {
         long days = Duration.between(Instant.now(), certificate.getNotAfter().toInstant())
                 .toDays();
         // Once a day.
-        if (days < DAYS_OF_WARNING && transitions.isNews(describe(certificate), Long.toString(days))) {
+        if (days < DAYS_OF_WARNING && logged.hasChanged(describe(certificate), Long.toString(days))) {
             LOG.warn("{}: replace the certificate soon: {}", self, describe(certificate));
         }
     }
 
     private static String describe(X509Certificate certificate) {
-        return CertificateWords.subjectOf(certificate) + " is valid until "
+        return CertificateText.subjectOf(certificate) + " is valid until "
                 + certificate.getNotAfter().toInstant();
     }
 }

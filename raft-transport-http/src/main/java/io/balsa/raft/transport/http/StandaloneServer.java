@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The HTTP server that a transport has to itself. It holds its port from the beginning and answers once it is started. */
-final class OwnServer {
+final class StandaloneServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
@@ -31,7 +31,7 @@ final class OwnServer {
     private boolean started;
     private volatile List<Thread> dispatchers = List.of();
 
-    private OwnServer(HttpServer server, Address address) {
+    private StandaloneServer(HttpServer server, Address address) {
         this.server = server;
         this.address = address;
     }
@@ -41,7 +41,7 @@ final class OwnServer {
      *
      * @throws TransportException in a sentence, if that is not possible or not wise
      */
-    static OwnServer bind(Address wanted, Optional<TlsLayer> tls, boolean plainAllowed) {
+    static StandaloneServer bind(Address wanted, Optional<TlsLayer> tls, boolean plainAllowed) {
         InetSocketAddress resolved = wanted.resolved();
         if (resolved.isUnresolved()) {
             throw new TransportException(
@@ -58,7 +58,7 @@ final class OwnServer {
                 discard(server, e);
                 throw e;
             }
-            return new OwnServer(server, wanted.withPort(server.getAddress().getPort()));
+            return new StandaloneServer(server, wanted.withPort(server.getAddress().getPort()));
         } catch (IOException e) {
             throw new TransportException("Cannot listen at " + wanted + ": " + reasonOf(e), e);
         }
