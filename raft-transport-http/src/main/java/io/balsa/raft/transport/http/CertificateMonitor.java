@@ -1,18 +1,17 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.cluster.NodeId;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sees to it that new certificates are used, and says in time that the old one expires. For one thread at a time. */
 final class CertificateMonitor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final long DAYS_OF_WARNING = 14;
 
     private final NodeId self;

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -46,10 +48,24 @@ final class Dialer {
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(options.connectTimeout())
-                .executor(new ClientExecutor(executor))
+                .executor(runningRejectedTasks(executor))
                 .sslContext(tls.map(TlsLayer::newContext).orElseGet(DisabledSslContext::new))
                 .sslParameters(TlsLayer.clientParameters());
         return new PeerClient(settings, executor);
+    }
+
+    /**
+     * Runs a task on the calling thread once the pool is shut down: the client's selector thread ends only after it has closed
+     * its connections. Static, because a reference back to the client would keep it from being garbage-collected.
+     */
+    private static Executor runningRejectedTasks(ExecutorService threads) {
+        return task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException e) {
+                task.run();
+            }
+        };
     }
 
     /**

@@ -1,18 +1,16 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Transport.Receiver;
 import java.nio.ByteBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes on to the receiver until it is closed, and keeps what the receiver throws, though it should not, away from our
  * threads. Safe as the receiver is.
  */
 final class GatedReceiver implements Receiver {
-
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     private final NodeId self;
     private final Receiver receiver;

@@ -1,13 +1,13 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.balsa.raft.cluster.NodeIdentity;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides whom we listen to. Safe for any number of threads. */
 final class HelloHandler {
@@ -19,8 +19,6 @@ final class HelloHandler {
      * @param reason in one sentence, which goes into a header
      */
     private record Refusal(int status, String reason) {}
-
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     /** What a peer is told that asks for a stream which has ended here without its knowing. */
     private static final String NO_ACTIVE_STREAM = "this session has no active stream";

@@ -17,15 +17,12 @@ final class LogDeduplicator {
 
     /** Whether this is news about the subject. */
     synchronized boolean hasChanged(String subject, String state) {
-        if (state.equals(last.remove(subject))) {
-            last.put(subject, state);
-            return false;
-        }
+        boolean changed = !state.equals(last.remove(subject));
         if (last.size() == MAX_SUBJECTS) {
             last.remove(last.keySet().iterator().next());
         }
         last.put(subject, state);
-        return true;
+        return changed;
     }
 
     /** All is well again: whatever comes next about the subject is news. */

@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
@@ -14,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One of our streams to a peer, which is dialled again for ever: hello, then stream, then a wait.
@@ -67,8 +67,6 @@ final class OutboundLink {
             timer.execute(() -> ended(this, DialFailure.CLOSED));
         }
     }
-
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     private final NodeId peer;
     private final StreamKind kind;

@@ -1,6 +1,10 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -122,8 +126,21 @@ final class PeerClient {
     private void stopIfUnused() {
         if (retired && requests.isEmpty()) {
             closed = true;
-            ClientShutdown.now(client);
+            shutdownNow();
             selectors.forEach(Thread::interrupt); // the only way to stop it on JDK 17
+        }
+    }
+
+    /** Calls {@code HttpClient.shutdownNow}, added in JDK 21. Its {@code close} would wait for the endless streams. */
+    private void shutdownNow() {
+        try {
+            MethodHandles.publicLookup()
+                    .findVirtual(HttpClient.class, "shutdownNow", MethodType.methodType(void.class))
+                    .invokeExact(client);
+        } catch (NoSuchMethodException | IllegalAccessException e) {
+            // an older JDK
+        } catch (Throwable e) {
+            LOG.warn("The HTTP client did not shut down; its thread ends when the client is garbage-collected", e);
         }
     }
 }

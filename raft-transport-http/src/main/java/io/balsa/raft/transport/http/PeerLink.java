@@ -3,7 +3,7 @@ package io.balsa.raft.transport.http;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
-import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /** Both streams to a peer, and what is counted for it. Safe as {@link OutboundLink} is. */
 final class PeerLink {
@@ -22,9 +22,9 @@ final class PeerLink {
         this.bulk = new OutboundLink(peer, address, StreamKind.BULK, services, counters);
     }
 
-    void start() {
-        main.start();
-        bulk.start();
+    void forEachStream(Consumer<OutboundLink> action) {
+        action.accept(main);
+        action.accept(bulk);
     }
 
     void send(Frame frame) {
@@ -48,51 +48,11 @@ final class PeerLink {
         bulk.flush();
     }
 
-    void moveTo(Address address) {
-        main.moveTo(address);
-        bulk.moveTo(address);
-    }
-
-    void abandon(Address withdrawn) {
-        main.abandon(withdrawn);
-        bulk.abandon(withdrawn);
-    }
-
     /** On the timer thread: whether a frame was sent or dropped since the last call. */
     boolean wasUsed() {
         long before = framesAtLastCheck;
         framesAtLastCheck = counters.sent().frames() + counters.dropped().total();
         return framesAtLastCheck != before;
-    }
-
-    void redialSoon() {
-        main.redialSoon();
-        bulk.redialSoon();
-    }
-
-    void tick(ByteBuffer keepAlive) {
-        main.tick(keepAlive);
-        bulk.tick(keepAlive);
-    }
-
-    void renew() {
-        main.renew();
-        bulk.renew();
-    }
-
-    void retryRenewal() {
-        main.retryRenewal();
-        bulk.retryRenewal();
-    }
-
-    void resetSilence() {
-        main.resetSilence();
-        bulk.resetSilence();
-    }
-
-    void end() {
-        main.end();
-        bulk.end();
     }
 
     /** Counts what came from the peer. */

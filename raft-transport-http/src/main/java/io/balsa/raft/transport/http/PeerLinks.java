@@ -1,10 +1,13 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The outbound links of a transport. Every member has one. A non-member that advertised its address gets one with the first
@@ -26,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Sending over an existing link takes no lock.
  */
 final class PeerLinks implements InboundStream.Listener {
-
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     private final LinkServices services;
     private final NodeId self;
@@ -70,7 +69,7 @@ final class PeerLinks implements InboundStream.Listener {
         if (services.dialer().encrypts() && !links.containsKey(peer)) {
             services.executor().execute(() -> ReverseDnsCheck.warnIfSlow(self, address));
         }
-        linkTo(peer, address).moveTo(address);
+        linkTo(peer, address).forEachStream(stream -> stream.moveTo(address));
     }
 
     private synchronized PeerLink linkTo(NodeId peer, Address address) {
@@ -79,7 +78,7 @@ final class PeerLinks implements InboundStream.Listener {
             link = new PeerLink(peer, address, services);
             links.put(peer, link);
             flushed = links.values().toArray(PeerLink[]::new);
-            link.start();
+            link.forEachStream(OutboundLink::start);
         }
         return link;
     }
@@ -88,7 +87,7 @@ final class PeerLinks implements InboundStream.Listener {
     void onAccepted(Hello hello) {
         NodeId peer = hello.sender().node();
         hello.address().ifPresent(address -> learn(peer, address));
-        ifLinked(peer, PeerLink::redialSoon);
+        ifLinked(peer, link -> link.forEachStream(OutboundLink::redialSoon));
     }
 
     private synchronized void learn(NodeId peer, String advertised) {
@@ -103,7 +102,7 @@ final class PeerLinks implements InboundStream.Listener {
         if (before.isEmpty()) {
             removeIf(this::hasNoAddress);
         } else if (!before.equals(services.addressOf(peer))) {
-            ifLinked(peer, link -> link.abandon(before.get()));
+            ifLinked(peer, link -> link.forEachStream(stream -> stream.abandon(before.get())));
         }
     }
 
@@ -123,7 +122,7 @@ final class PeerLinks implements InboundStream.Listener {
                 leaving.add(link);
                 links.remove(peer);
                 services.timer().execute(() -> {
-                    link.end();
+                    link.forEachStream(OutboundLink::end);
                     leaving.remove(link);
                 });
             }
@@ -154,11 +153,14 @@ final class PeerLinks implements InboundStream.Listener {
 
     /** On the timer thread: sends keep-alives and checks for silence. */
     void tick() {
-        links.forEach((peer, link) -> link.tick(services.keepAliveFor(peer)));
+        links.forEach((peer, link) -> {
+ByteBuffer keepAlive = services.keepAliveFor(peer);
+link.forEachStream(stream -> stream.tick(keepAlive));
+});
     }
 
-    void forEach(Consumer<PeerLink> action) {
-        links.values().forEach(action);
+    void forEachStream(Consumer<OutboundLink> action) {
+        links.values().forEach(link -> link.forEachStream(action));
     }
 
     /** The links to members, sorted by id. */
@@ -176,8 +178,8 @@ final class PeerLinks implements InboundStream.Listener {
 
     /** Ends all links; the timer must have stopped. */
     void close() {
-        forEach(PeerLink::end);
-        leaving.forEach(PeerLink::end);
+        forEachStream(OutboundLink::end);
+        leaving.forEach(link -> link.forEachStream(OutboundLink::end));
     }
 
     @Override

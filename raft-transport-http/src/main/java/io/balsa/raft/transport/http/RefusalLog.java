@@ -1,11 +1,11 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.cluster.NodeId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Says who is turned away, and why. As anybody may be who can reach the port, and may call himself what he likes, it says so once in ten
@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RefusalLog {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long NANOS_PER_LINE = TimeUnit.SECONDS.toNanos(10);
     private static final int BURST_LINES = 20;

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /** Credentials that a handshake reloads once they are older than an interval, so renewal needs no thread. */
 final class RenewingCredentials implements Supplier<Credentials> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft.transport.http.Tls");
 
     private final CredentialSource source;
     private final long intervalNanos;

@@ -1,11 +1,11 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.cluster.NodeId;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns of a name service that is slow to tell the name of an address. The JDK's HTTPS server asks for that before it says a word to
@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ReverseDnsCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final Duration SLOW = Duration.ofMillis(500);
 
     private ReverseDnsCheck() {}

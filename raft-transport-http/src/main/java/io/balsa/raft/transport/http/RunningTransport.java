@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -11,13 +13,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The threads, server, client and links of a transport between its start and its close. */
 final class RunningTransport {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final long MAX_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
     private static final long MAX_TIMER_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -141,7 +140,7 @@ final class RunningTransport {
             dialer.renew();
         }
         streams.endUnauthorized(); // whose certificate has expired, or is of an authority that we do not trust any more
-        timer.execute(() -> links.forEach(renewed ? PeerLink::renew : PeerLink::retryRenewal));
+        timer.execute(() -> links.forEachStream(renewed ? OutboundLink::renew : OutboundLink::retryRenewal));
     }
 
     void members(Collection<Member> peers) {
@@ -200,7 +199,7 @@ final class RunningTransport {
             boolean paused = now - lastTickNanos
                     > silence / 2 + options.keepAliveInterval().toNanos();
             if (paused) {
-                links.forEach(PeerLink::resetSilence);
+                links.forEachStream(OutboundLink::resetSilence);
                 streams.resetSilence();
             }
             links.tick();
@@ -208,10 +207,8 @@ final class RunningTransport {
             serverThreads.endRequestsNotAdmittedSince(
                     now - options.requestTimeout().toNanos());
         } catch (RuntimeException e) {
-            LOG.error(
-                    "{}: unexpected error in the HTTP transport timer",
-                    self.node(),
-                    e); // thrown on, it would stop the timer
+            // Rethrowing would cancel the periodic task.
+            LOG.error("{}: unexpected error in the HTTP transport timer", self.node(), e);
         } finally {
             lastTickNanos = System.nanoTime();
         }

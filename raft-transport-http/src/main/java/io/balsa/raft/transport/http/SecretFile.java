@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Parses a file of shared secrets: one a line, or one for each armoured block. Text that unrelated files have in common
@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SecretFile {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
     private static final int MIN_LENGTH = 32;
 
     /** Colour codes, spaces and control characters that can precede a comment unnoticed. */

@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.TransportLog.LOG;
+
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
@@ -11,13 +13,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The HTTP server that a transport has to itself. It holds its port from the beginning and answers once it is started. */
 final class StandaloneServer {
-
-    private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     /** Settings of the JDK's server that are good for short requests only, and end our streams. */
     private static final List<String> REQUEST_LIMITS =

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,8 +55,8 @@ class CertificateRenewalTest {
         one = start(1);
         two = start(2);
         Server.connect(one, two);
-        TlsTest.awaitDelivery(one, two, 1);
-        TlsTest.awaitDelivery(two, one, 1);
+        awaitDelivery(one, two, 1);
+        awaitDelivery(two, one, 1);
     }
 
     @AfterEach
@@ -73,7 +74,7 @@ class CertificateRenewalTest {
         install(2, renewed);
 
         await().until(() -> renewed.certificate().equals(presented.get(two.id)));
-        TlsTest.awaitDelivery(two, one, 2);
+        awaitDelivery(two, one, 2);
         assertThat(one.recorder.unreachable()).isEmpty();
         assertThat(two.recorder.unreachable()).isEmpty();
         assertThat(two.link().dropped().total()).isZero();
@@ -126,7 +127,7 @@ class CertificateRenewalTest {
         trust(oldAuthority, newAuthority);
         install(1, newAuthority.issue(1));
         await().until(() -> newAuthority.hasSigned(presented.get(one.id)));
-        TlsTest.awaitDelivery(one, two, 2);
+        awaitDelivery(one, two, 2);
         assertThat(two.recorder.unreachable()).isEmpty();
 
         trust(newAuthority);
@@ -137,8 +138,8 @@ class CertificateRenewalTest {
                                 .size()
                         == 1);
         install(2, newAuthority.issue(2));
-        TlsTest.awaitDelivery(one, two, 3);
-        TlsTest.awaitDelivery(two, one, 3);
+        awaitDelivery(one, two, 3);
+        awaitDelivery(two, one, 3);
     }
 
     @Test
@@ -153,7 +154,7 @@ class CertificateRenewalTest {
 
         await().until(() -> !log.linesWith("the private key does not match the certificate of CN=test/2")
                 .isEmpty());
-        TlsTest.awaitDelivery(two, one, 2);
+        awaitDelivery(two, one, 2);
         assertThat(two.link().connections()).isEqualTo(1);
     }
 
@@ -177,7 +178,7 @@ class CertificateRenewalTest {
 
         await().until(() ->
                 !log.linesWith("n2: keeping the old connection to n1").isEmpty());
-        TlsTest.awaitDelivery(two, one, 2);
+        awaitDelivery(two, one, 2);
         assertThat(two.recorder.unreachable()).isEmpty();
     }
 
@@ -190,10 +191,7 @@ class CertificateRenewalTest {
             presented.put(node, certificate);
             return true;
         });
-        return Server.start(
-                id,
-                "127.0.0.1:0",
-                settings -> settings.tls(tls)
+        return Server.start(id, settings -> settings.tls(tls)
                         .silenceTimeout(Duration.ofSeconds(1))
                         .certificateCheckInterval(Duration.ofMillis(20)));
     }

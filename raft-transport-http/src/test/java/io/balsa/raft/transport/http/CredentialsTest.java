@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.http;
 
 import static io.balsa.raft.transport.http.CertificateTemplate.der;
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -172,13 +173,13 @@ class CredentialsTest {
         KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
         Tls tls = authority.tls(authority.issue("raft://test/2", Duration.ofDays(90), keys));
 
-        try (Server one = Server.start(1, "127.0.0.1:0", settings -> settings.tls(authority.tls(issued)));
-                Server two = Server.start(2, "127.0.0.1:0", settings -> settings.tls(tls))) {
+        try (Server one = Server.start(1, settings -> settings.tls(authority.tls(issued)));
+                Server two = Server.start(2, settings -> settings.tls(tls))) {
             one.setPeers(Member.of(2, host + ":" + two.transport.port()));
             two.setPeers(one.member());
 
-            TlsTest.awaitDelivery(one, two, 1);
-            TlsTest.awaitDelivery(two, one, 2);
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -167,15 +168,11 @@ class HelloTest {
     @Test
     @DisplayName("lets an older and a newer server work together, by the highest version that both speak")
     void choosesAVersion() throws IOException {
-        try (Server newer = Server.start(2, "127.0.0.1:0", settings -> settings.protocols(1, 3));
+        try (Server newer = Server.start(2, settings -> settings.protocols(1, 3));
                 RawPeer peer = new RawPeer(newer.transport.port())) {
             Server.connect(server, newer);
-            await().untilAsserted(() -> {
-                server.send(newer, 1);
-                newer.send(server, 2);
-                assertThat(newer.hasReceived(1)).isTrue();
-                assertThat(server.hasReceived(2)).isTrue();
-            });
+            awaitDelivery(server, newer, 1);
+            awaitDelivery(newer, server, 2);
 
             Map<String, String> hello = RawPeer.helloWith(Hello.PROTOCOL, "1-2");
             hello.put(Hello.TO, "2");
@@ -187,7 +184,7 @@ class HelloTest {
     @DisplayName("between servers that share no version leads nowhere, and says why")
     void needsACommonVersion() {
         try (LogCapture log = new LogCapture();
-                Server newer = Server.start(2, "127.0.0.1:0", settings -> settings.protocols(2, 3))) {
+                Server newer = Server.start(2, settings -> settings.protocols(2, 3))) {
             newer.setPeers(server.member());
 
             await().until(() -> newer.recorder.unreachable().size() >= 2);

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,7 +48,7 @@ class HostJvmTest {
             try (Server one = Server.start(1);
                     Server two = Server.start(2)) {
                 Server.connect(one, two);
-                TlsTest.awaitDelivery(one, two, 1);
+                awaitDelivery(one, two, 1);
             }
         }
     }
@@ -91,7 +92,7 @@ class HostJvmTest {
         try (Server one = Server.start(1)) {
             try (Server two = Server.start(2)) {
                 Server.connect(one, two);
-                TlsTest.awaitDelivery(two, one, 1);
+                awaitDelivery(two, one, 1);
             }
             await().until(() -> !one.recorder.gone().isEmpty());
         } finally {
@@ -166,7 +167,7 @@ class HostJvmTest {
             throw new OutOfMemoryError("injected");
         };
 
-        try (Server one = Server.start(1, "127.0.0.1:0", settings -> settings.random(failing))) {
+        try (Server one = Server.start(1, settings -> settings.random(failing))) {
             one.setPeers(Member.of(2, one.transport.address())); // refused, so the timer draws a backoff
 
             await().until(() -> one.transport.failure().orElse("").contains("OutOfMemoryError: injected"));

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,14 +32,13 @@ class HostilePeerTest {
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     private final LogCapture log = new LogCapture();
-    private final Server one = Server.start(
-            1, "127.0.0.1:0", settings -> settings.silenceTimeout(SILENCE).connectTimeout(Duration.ofSeconds(2)));
-    private final Server two = Server.start(2, "127.0.0.1:0", settings -> settings.silenceTimeout(SILENCE));
+    private final Server one = Server.start(1, settings -> settings.silenceTimeout(SILENCE).connectTimeout(Duration.ofSeconds(2)));
+    private final Server two = Server.start(2, settings -> settings.silenceTimeout(SILENCE));
 
     @BeforeEach
     void connect() {
         Server.connect(one, two);
-        awaitDelivery(-1);
+        awaitDelivery(two, one, -1);
     }
 
     @AfterEach
@@ -46,7 +46,7 @@ class HostilePeerTest {
         try (log;
                 one;
                 two) {
-            awaitDelivery(-2);
+            awaitDelivery(two, one, -2);
             assertThat(two.link().connections()).isEqualTo(1);
             assertThat(two.recorder.unreachable()).isEmpty();
         }
@@ -174,10 +174,5 @@ class HostilePeerTest {
         assertThat(one.recorder.frames()).noneMatch(frame -> frame.from().equals(NodeId.of(9)));
     }
 
-    private void awaitDelivery(int number) {
-        await().untilAsserted(() -> {
-            two.send(one, number);
-            assertThat(one.hasReceived(number)).isTrue();
-        });
-    }
+    
 }

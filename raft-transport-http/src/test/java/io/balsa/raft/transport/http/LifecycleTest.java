@@ -133,8 +133,8 @@ class LifecycleTest {
         Files.writeString(secret, "a secret of the tests that is long enough");
         UnaryOperator<HttpTransport.Builder> security =
                 settings -> secured ? settings.tls(Tls.sharedSecret(secret)) : settings;
-        Server one = Server.start(1, "127.0.0.1:0", security);
-        Server two = Server.start(2, "127.0.0.1:0", security);
+        Server one = Server.start(1, security);
+        Server two = Server.start(2, security);
         Server.connect(one, two);
         for (Lane lane : Lane.values()) {
             int number = lane.name().length();

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -98,7 +99,7 @@ class LinkTest {
     void doesNotBlockIfThePeerHangs() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart();
                 Server impatient =
-                        Server.start(3, "127.0.0.1:0", settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
+                        Server.start(3, settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
             impatient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
 
@@ -134,10 +135,7 @@ class LinkTest {
     @DisplayName("counts what it drops because a queue is full, for each lane")
     void countsQueueOverflows() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart();
-                Server small = Server.start(
-                        3,
-                        "127.0.0.1:0",
-                        settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
+                Server small = Server.start(3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
             small.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             int fits = 1024 - WireFrame.OVERHEAD_BYTES;
 
@@ -224,8 +222,7 @@ class LinkTest {
     void reportsItsStatus() throws IOException {
         try (Server two = Server.start(2);
                 SilentPeer silent = SilentPeer.fromTheStart();
-                Server slow = Server.start(
-                        3, "127.0.0.1:0", settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
+                Server slow = Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
             Server.connect(one, two);
             awaitDelivery(one, two, 1);
 
@@ -249,10 +246,7 @@ class LinkTest {
     void boundsItsMemory() throws IOException {
         int bound = 4 << 20;
         try (SilentPeer silent = SilentPeer.afterHello(2);
-                Server patient = Server.start(
-                        3,
-                        "127.0.0.1:0",
-                        settings ->
+                Server patient = Server.start(3, settings ->
                                 settings.maxQueueBytes(Lane.ENTRIES, bound).silenceTimeout(Duration.ofMinutes(1)))) {
             patient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             await().until(() -> silent.streams() == 1);
@@ -287,10 +281,5 @@ class LinkTest {
         }
     }
 
-    private static void awaitDelivery(Server from, Server to, int number) {
-        await().untilAsserted(() -> {
-            from.send(to, number);
-            assertThat(to.hasReceived(number)).isTrue();
-        });
-    }
+    
 }

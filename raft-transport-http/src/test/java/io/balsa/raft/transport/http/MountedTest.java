@@ -86,7 +86,7 @@ class MountedTest {
                         .mounted()
                         .tls(Tls.sharedSecret(secret))
                         .build();
-                Server two = Server.start(2, "127.0.0.1:0", settings -> settings.tls(Tls.sharedSecret(secret)))) {
+                Server two = Server.start(2, settings -> settings.tls(Tls.sharedSecret(secret)))) {
             server.setHttpsConfigurator(mounted.httpsConfigurator());
             serve(server, mounted);
             mounted.start(SELF, recorder);

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -82,8 +83,8 @@ class PeerAddressTest {
         TestAuthority authority = new TestAuthority("authority", directory);
         Tls ofTwo = authority.tls(authority.issue(2));
         Tls ofFour = authority.tls(authority.issue(4));
-        try (Server two = Server.start(2, "127.0.0.1:0", settings -> settings.tls(ofTwo));
-                Server three = Server.start(3, "127.0.0.1:0", settings -> settings.tls(ofFour))) {
+        try (Server two = Server.start(2, settings -> settings.tls(ofTwo));
+                Server three = Server.start(3, settings -> settings.tls(ofFour))) {
             introduce(three, two);
             await().until(() -> three.link().problem().orElse("").contains("is not for n3"));
 
@@ -100,13 +101,13 @@ class PeerAddressTest {
         one.setPeers(Member.of(2, listed));
         try (Server copy = Server.start(2)) {
             introduce(copy, one);
-            TlsTest.awaitDelivery(one, copy, 1);
+            awaitDelivery(one, copy, 1);
             copy.setPeers();
 
             try (Server member = Server.start(2, listed, settings -> settings)) {
                 introduce(member, one);
 
-                TlsTest.awaitDelivery(one, member, 2);
+                awaitDelivery(one, member, 2);
             }
         }
     }
@@ -116,7 +117,7 @@ class PeerAddressTest {
     void ofANonMemberIsDialledOnlyWhileThereIsSomethingToSend() {
         try (Server two = Server.start(2)) {
             introduce(two, one);
-            TlsTest.awaitDelivery(one, two, 1);
+            awaitDelivery(one, two, 1);
             AtomicLong before = new AtomicLong();
 
             await("the end of keep-alives")
@@ -127,7 +128,7 @@ class PeerAddressTest {
                         return before.getAndSet(bytes) == bytes;
                     });
 
-            TlsTest.awaitDelivery(one, two, 2);
+            awaitDelivery(one, two, 2);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,8 +52,8 @@ class ReverseProxyTest {
         Tls tls = Tls.sharedSecret(Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2)));
         UnaryOperator<HttpTransport.Builder> settings =
                 builder -> (mode.equals("tls") ? builder.tls(tls) : builder).silenceTimeout(Duration.ofSeconds(3));
-        try (Server one = Server.start(1, "127.0.0.1:0", settings);
-                Server two = Server.start(2, "127.0.0.1:0", settings)) {
+        try (Server one = Server.start(1, settings);
+                Server two = Server.start(2, settings)) {
             String front = Server.closedAddress();
             String back = two.transport.address();
             Process proxy = start(
@@ -61,7 +62,7 @@ class ReverseProxyTest {
             try {
                 one.setPeers(Member.of(2, front));
                 two.setPeers(one.member());
-                TlsTest.awaitDelivery(one, two, 0);
+                awaitDelivery(one, two, 0);
 
                 sendEachOnce(one, two);
                 await().during(Duration.ofSeconds(12))
@@ -72,7 +73,7 @@ class ReverseProxyTest {
                 two.transport.close();
                 await().until(() -> one.link().problem().isPresent());
                 try (Server restarted = Server.start(2, back, settings)) {
-                    TlsTest.awaitDelivery(one, restarted, 0);
+                    awaitDelivery(one, restarted, 0);
                 }
                 assertThat(one.recorder.gone())
                         .as("the proxy hides the end of the process")

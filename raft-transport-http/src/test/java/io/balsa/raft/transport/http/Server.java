@@ -1,5 +1,8 @@
 package io.balsa.raft.transport.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -31,6 +34,10 @@ final class Server implements AutoCloseable {
         return start(id, "127.0.0.1:0", settings -> settings);
     }
 
+    static Server start(long id, UnaryOperator<HttpTransport.Builder> settings) {
+        return start(id, "127.0.0.1:0", settings);
+    }
+
     static Server start(long id, String listen, UnaryOperator<HttpTransport.Builder> settings) {
         Server server = new Server(id, listen, settings);
         server.transport.start(new NodeIdentity("test", server.id, id), server.recorder);
@@ -49,6 +56,14 @@ final class Server implements AutoCloseable {
     static void connect(Server one, Server two) {
         one.setPeers(two.member());
         two.setPeers(one.member());
+    }
+
+    /** Sends a numbered frame until it arrives: frames are dropped while a link is down. */
+    static void awaitDelivery(Server from, Server to, int number) {
+        await().untilAsserted(() -> {
+            from.send(to, number);
+            assertThat(to.hasReceived(number)).isTrue();
+        });
     }
 
     Member member() {

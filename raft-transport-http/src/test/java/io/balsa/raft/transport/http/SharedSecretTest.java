@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -49,8 +50,8 @@ class SharedSecretTest {
         try (Server two = server(2, Optional.of(SECRET + "\n"))) {
             Server.connect(one, two);
 
-            TlsTest.awaitDelivery(one, two, 1);
-            TlsTest.awaitDelivery(two, one, 2);
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
         }
     }
 
@@ -89,8 +90,8 @@ class SharedSecretTest {
                 Server three = server(3, Optional.of(SECRET + "\n" + OTHER))) {
             Server.connect(two, three);
 
-            TlsTest.awaitDelivery(two, three, 1);
-            TlsTest.awaitDelivery(three, two, 2);
+            awaitDelivery(two, three, 1);
+            awaitDelivery(three, two, 2);
         }
     }
 
@@ -107,7 +108,6 @@ class SharedSecretTest {
     private Server server(long id, Optional<String> secret) throws IOException {
         Path file = directory.resolve("secret-" + id);
         Files.writeString(file, secret.orElse(""));
-        return Server.start(
-                id, "127.0.0.1:0", settings -> secret.isPresent() ? settings.tls(Tls.sharedSecret(file)) : settings);
+        return Server.start(id, settings -> secret.isPresent() ? settings.tls(Tls.sharedSecret(file)) : settings);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -205,17 +206,12 @@ class TlsTest {
     }
 
     private static Server server(long id, Optional<Tls> tls) {
-        return Server.start(id, "127.0.0.1:0", settings -> {
+        return Server.start(id, settings -> {
             settings.silenceTimeout(Duration.ofSeconds(1)).connectTimeout(Duration.ofMillis(500));
             tls.ifPresent(settings::tls);
             return settings;
         });
     }
 
-    static void awaitDelivery(Server from, Server to, int number) {
-        await().untilAsserted(() -> {
-            from.send(to, number);
-            assertThat(to.hasReceived(number)).isTrue();
-        });
-    }
+    
 }
