@@ -27,9 +27,9 @@ record Address(String host, int port) {
      *
      * @throws IllegalArgumentException if a transport with these settings cannot dial it
      */
-    static Address ofPeer(String text, HttpTransportOptions.Security security) {
+    static Address ofPeer(String text, boolean tls) {
         Endpoint written = Endpoint.parse(text);
-        if (written.isHttps() && security.tls().isEmpty()) {
+        if (written.isHttps() && !tls) {
             throw new IllegalArgumentException(text + " uses https, but this server has no TLS");
         }
         if (written.port() == 0) {
@@ -39,7 +39,7 @@ record Address(String host, int port) {
             Address address = of(written);
             var unused = Endpoint.parse(address.toString()).toUri();
             // A TLS server name has no trailing dot (RFC 6066, section 3), and the JDK's client does not remove it.
-            return security.tls().isPresent()
+            return tls
                     ? new Address(address.host.replaceFirst("\\.$", ""), address.port)
                     : address;
         } catch (IllegalArgumentException e) {

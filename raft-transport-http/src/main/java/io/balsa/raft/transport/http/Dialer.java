@@ -118,7 +118,7 @@ final class Dialer {
         tls.ifPresent(layer -> layer.expect(address, peer));
         // No timeout here: it would end the stream, however busy.
         return client.send(
-                () -> HttpRequest.newBuilder(uri(address, StreamHandler.PATH + "?session=" + Hello.hex(session)))
+                () -> HttpRequest.newBuilder(uri(address, Hello.STREAM_PATH + "?session=" + Hello.hex(session)))
                         .POST(BodyPublishers.fromPublisher(frames))
                         .build());
     }

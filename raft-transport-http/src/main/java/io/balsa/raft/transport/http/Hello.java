@@ -28,6 +28,7 @@ record Hello(
         Optional<String> address) {
 
     static final String PATH = "/raft/v1/hello";
+    static final String STREAM_PATH = "/raft/v1/stream";
     static final String CLUSTER = "raft-cluster";
     static final String FROM = "raft-from";
     static final String STORE = "raft-store";

@@ -57,14 +57,16 @@ public final class HttpTransport implements Transport {
     public static final String PATH = "/raft/v1/";
 
     private final HttpTransportOptions options;
+    private final Optional<Tls> tlsSettings;
     private volatile @Nullable RunningTransport running;
     private volatile @Nullable Address bound;
     private @Nullable StandaloneServer server; // between bind and start
     private @Nullable TlsLayer tls;
     private boolean closed;
 
-    HttpTransport(HttpTransportOptions options) {
+    HttpTransport(HttpTransportOptions options, Optional<Tls> tlsSettings) {
         this.options = options;
+        this.tlsSettings = tlsSettings;
     }
 
     /** A new builder. Call {@link Builder#listen} or {@link Builder#mounted}; all other settings have defaults. */
@@ -98,9 +100,9 @@ public final class HttpTransport implements Transport {
 
     /** Reads the certificates, once. */
     private Optional<TlsLayer> tls() {
-        if (tls == null && options.security().tls().isPresent()) {
+        if (tls == null && tlsSettings.isPresent()) {
             try {
-                tls = new TlsLayer(options.security().tls().get());
+                tls = tlsSettings.get().load();
             } catch (IOException e) {
                 throw new TransportException("Cannot use TLS: " + e.getMessage(), e);
             }
@@ -165,7 +167,7 @@ public final class HttpTransport implements Transport {
      */
     @Override
     public void checkAddress(String address) {
-        var unused = Address.ofPeer(address, options.security());
+        var unused = Address.ofPeer(address, options.security().tls());
     }
 
     @Override
@@ -425,15 +427,16 @@ public final class HttpTransport implements Transport {
             if (mounted == (listen != null)) {
                 throw new IllegalStateException("call exactly one of listen(\"host:port\") and mounted()");
             }
-            return new HttpTransport(new HttpTransportOptions(
+            HttpTransportOptions options = new HttpTransportOptions(
                     Optional.ofNullable(listen),
-                    new HttpTransportOptions.Security(Optional.ofNullable(tls), plainAllowed, checkInterval),
+                    new HttpTransportOptions.Security(tls != null, plainAllowed, checkInterval),
                     protocols,
                     new HttpTransportOptions.Limits(Map.copyOf(maxQueueBytes), maxFrameBytes),
                     connectTimeout,
                     reconnect,
                     silenceTimeout,
-                    random));
+                    random);
+            return new HttpTransport(options, Optional.ofNullable(tls));
         }
 
         private static Duration checked(Duration duration, String name) {

@@ -41,7 +41,7 @@ record HttpTransportOptions(
      * @param plainAllowed whether that is good enough for other machines
      * @param checkInterval how often the files of certificates are looked at
      */
-    record Security(Optional<Tls> tls, boolean plainAllowed, Duration checkInterval) {}
+    record Security(boolean tls, boolean plainAllowed, Duration checkInterval) {}
 
     /**
      * What may be taken of memory.

@@ -18,18 +18,7 @@ import java.util.function.BooleanSupplier;
  */
 final class InboundStream {
 
-    /** Told of what comes. */
-    interface Listener {
-
-        /** So many frames of lanes have come, and so many bytes on the wire, keep-alives included. */
-        void onFrames(NodeId from, int frames, long bytes);
-
-        /** A keep-alive has come. */
-        void onKeepAlive(NodeId from, KeepAlive keepAlive);
-
-        /** The peer has ended a stream, and all that came on it has been delivered. */
-        void onStreamClosed(NodeId from);
-    }
+    
 
     /** When the last keep-alive was sent, by the peer's clock, and when it came, by ours. */
     private record Echo(long sentNanos, long receivedNanos) {}
@@ -95,7 +84,7 @@ final class InboundStream {
      *
      * @throws IOException unless the stream ended between two runs of frames
      */
-    void read(InputStream body, int maxFrameBytes, Listener listener, Receiver receiver) throws IOException {
+    void read(InputStream body, int maxFrameBytes, StreamListener listener, Receiver receiver) throws IOException {
         FrameReader frames = new FrameReader(new CountingInputStream(body), maxFrameBytes);
         try {
             for (WireFrame next = frames.next(); next != null; next = frames.next()) {
@@ -107,7 +96,7 @@ final class InboundStream {
     }
 
     /** This frame, and those behind it that are here already: a lock for each would cost as much as all the rest. */
-    private void deliver(WireFrame first, FrameReader frames, Listener listener, Receiver receiver) throws IOException {
+    private void deliver(WireFrame first, FrameReader frames, StreamListener listener, Receiver receiver) throws IOException {
         int count = 0;
         delivering.lock();
         try {
@@ -125,7 +114,7 @@ final class InboundStream {
         }
     }
 
-    private void deliver(WireFrame frame, Listener listener, Receiver receiver) throws FrameException {
+    private void deliver(WireFrame frame, StreamListener listener, Receiver receiver) throws FrameException {
         if (!frame.type().fits(hello.kind())) {
             throw new FrameException("a " + frame.type() + " frame came on the " + hello.kind() + " stream");
         }

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  *
  * <p>Thread-safe. Sending over an existing link takes no lock.
  */
-final class PeerLinks implements InboundStream.Listener {
+final class PeerLinks implements StreamListener {
 
     private final LinkServices services;
     private final NodeId self;
@@ -58,7 +58,7 @@ final class PeerLinks implements InboundStream.Listener {
     private Optional<String> usableAddressOf(Member peer) {
         try {
             return Optional.of(
-                    Address.ofPeer(peer.address(), services.options().security()).toString());
+                    Address.ofPeer(peer.address(), services.options().security().tls()).toString());
         } catch (IllegalArgumentException e) {
             LOG.warn("{}: cannot send to {}: {}", self, peer.id(), e.getMessage());
             return addresses.addressOf(peer.id());
@@ -94,7 +94,7 @@ final class PeerLinks implements InboundStream.Listener {
         Optional<Address> before = services.addressOf(peer);
         try {
             addresses.learn(
-                    peer, Address.ofPeer(advertised, services.options().security()).toString());
+                    peer, Address.ofPeer(advertised, services.options().security().tls()).toString());
         } catch (IllegalArgumentException e) {
             LOG.debug("{}: ignoring the invalid address of {}: {}", self, peer, CertificateText.printable(advertised));
             return;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 
 /**
- * All that is below {@link HttpTransport#PATH}.
+ * All that is below its path.
  *
  * @param hello decides who may open a stream
  * @param stream reads it
@@ -27,7 +27,7 @@ record RaftHandler(HelloHandler hello, StreamHandler stream) implements HttpHand
         URI target = exchange.getRequestURI();
         switch (target.toString().startsWith("//") ? "" : target.getPath()) {
             case Hello.PATH -> hello.handle(exchange);
-            case StreamHandler.PATH -> stream.handle(exchange);
+            case Hello.STREAM_PATH -> stream.handle(exchange);
             default -> respond(exchange, NOT_FOUND);
         }
     }

@@ -101,7 +101,7 @@ final class RunningTransport {
     @SuppressWarnings("FutureReturnValueIgnored") // what fails in a beat is caught there
     void start() {
         StandaloneServer.warnOfRequestLimits();
-        server.ifPresent(own -> own.start(handler, serverThreads));
+        server.ifPresent(own -> own.start(HttpTransport.PATH, handler, serverThreads));
         if (server.isEmpty() && tls.isEmpty() && options.security().plainAllowed()) {
             StandaloneServer.warnOfPlainHttp("the host HTTP server");
         }
@@ -150,7 +150,7 @@ final class RunningTransport {
 
     void advertise(String address) {
         try {
-            dialer.advertise(Address.ofPeer(address, options.security()));
+            dialer.advertise(Address.ofPeer(address, options.security().tls()));
         } catch (IllegalArgumentException e) {
             LOG.warn("{}: cannot advertise its address: {}", self.node(), e.getMessage());
         }

@@ -111,8 +111,8 @@ final class StandaloneServer {
         return address;
     }
 
-    void start(HttpHandler handler, Executor threads) {
-        server.createContext(HttpTransport.PATH, handler);
+    void start(String path, HttpHandler handler, Executor threads) {
+        server.createContext(path, handler);
         server.setExecutor(threads);
         dispatchers = JdkThreads.startedBy(() -> {
                     server.start();

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 final class StreamHandler {
 
-    static final String PATH = "/raft/v1/stream";
+    
 
     private static final String SESSION_QUERY = "session=";
 
@@ -26,7 +26,7 @@ final class StreamHandler {
     private final ServerThreads threads;
     private final int maxFrameBytes;
     private final Receiver receiver;
-    private final InboundStream.Listener listener;
+    private final StreamListener listener;
 
     StreamHandler(
             RefusalLog refusals,
@@ -36,7 +36,7 @@ final class StreamHandler {
             ServerThreads threads,
             int maxFrameBytes,
             Receiver receiver,
-            InboundStream.Listener listener) {
+            StreamListener listener) {
         this.refusals = refusals;
         this.check = check;
         this.sessions = sessions;

@@ -4,7 +4,6 @@ import io.balsa.raft.cluster.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -112,22 +111,12 @@ public final class Tls {
         if (source.orElseThrow() instanceof SharedSecret) {
             throw new IllegalStateException("the shared secret is for peers only; use certificates for clients");
         }
-        RenewingCredentials credentials = new RenewingCredentials(source.orElseThrow(), Duration.ofSeconds(10));
-        return TlsLayer.contextOf(
-                new RenewingKeyManager(credentials),
-                new RenewingTrustManager(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
+        return TlsLayer.renewingContext(source.orElseThrow());
     }
 
-    Optional<CredentialSource> source() {
-        return source;
-    }
-
-    Optional<SSLContext> context() {
-        return context;
-    }
-
-    CertificateRule rule() {
-        return rule;
+    /** Reads the credentials for one transport. */
+    TlsLayer load() throws IOException {
+        return new TlsLayer(source, context, rule);
     }
 
     /** The usual rule. */

@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -35,7 +36,9 @@ final class TlsLayer {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final int MAX_DIALLED = 4096;
 
-    private final Tls tls;
+    private final Optional<CredentialSource> source;
+    private final Optional<SSLContext> applicationContext;
+    private final CertificateRule rule;
     private final SSLContext serverContext;
     private volatile @Nullable Credentials credentials; // null if the application has given its own context
     private final Map<String, NodeId> dialled = Collections.synchronizedMap(new LinkedHashMap<>());
@@ -48,8 +51,10 @@ final class TlsLayer {
      *
      * @throws IOException in a sentence for an operator
      */
-    TlsLayer(Tls tls) throws IOException {
-        this.tls = tls;
+    TlsLayer(Optional<CredentialSource> source, Optional<SSLContext> applicationContext, CertificateRule rule) throws IOException {
+        this.source = source;
+        this.applicationContext = applicationContext;
+        this.rule = rule;
         refresh();
         serverContext = newContext();
     }
@@ -87,15 +92,14 @@ final class TlsLayer {
      * @throws IOException in a sentence for an operator, if they cannot be used; the old ones stay
      */
     synchronized boolean refresh() throws IOException {
-        if (tls.source().isEmpty()) {
+        if (source.isEmpty()) {
             return false;
         }
-        CredentialSource source = tls.source().get();
-        byte[] now = digest(source);
+        byte[] now = digest(source.get());
         if (now.length > 0 && MessageDigest.isEqual(now, loadedDigest)) {
             return false;
         }
-        Credentials loaded = source.load();
+        Credentials loaded = source.get().load();
         Optional<String> certificateProblem = problemOf(loaded);
         if (certificateProblem.isPresent() && credentials != null) {
             throw new IOException(certificateProblem.get());
@@ -159,8 +163,8 @@ final class TlsLayer {
 
     /** For a client: a fresh one each time, for a context remembers sessions that were made with older certificates. */
     SSLContext newContext() {
-        if (tls.context().isPresent()) {
-            return tls.context().get();
+        if (applicationContext.isPresent()) {
+            return applicationContext.get();
         }
         return contextOf(
                 new RenewingKeyManager(this::current),
@@ -168,7 +172,15 @@ final class TlsLayer {
                         this::current, this::serverRefusalReason, (client, reason) -> refusals.accept(client, reason)));
     }
 
-    static SSLContext contextOf(KeyManager key, TrustManager authorities) {
+    /** A context for client endpoints and their clients, which reloads its files and applies no certificate rule. */
+    static SSLContext renewingContext(CredentialSource source) throws IOException {
+        RenewingCredentials credentials = new RenewingCredentials(source, Duration.ofSeconds(10));
+        return contextOf(
+                new RenewingKeyManager(credentials),
+                new RenewingTrustManager(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
+    }
+
+    private static SSLContext contextOf(KeyManager key, TrustManager authorities) {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOLS[0]);
             context.init(new KeyManager[] {key}, new TrustManager[] {authorities}, null);
@@ -234,7 +246,7 @@ final class TlsLayer {
     }
 
     private Optional<String> refusalReason(X509Certificate certificate, String cluster, NodeId node) {
-        return tls.rule().allows(certificate, cluster, node)
+        return rule.allows(certificate, cluster, node)
                 ? Optional.empty()
                 : Optional.of("its certificate (" + CertificateText.subjectOf(certificate) + ") is not for " + node
                         + " of cluster '" + cluster + "'");

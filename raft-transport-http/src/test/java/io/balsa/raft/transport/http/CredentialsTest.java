@@ -2,6 +2,7 @@ package io.balsa.raft.transport.http;
 
 import static io.balsa.raft.transport.http.CertificateTemplate.der;
 import static io.balsa.raft.transport.http.Server.awaitDelivery;
+import static io.balsa.raft.transport.http.TestAuthority.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -53,7 +54,7 @@ class CredentialsTest {
                 "subject=CN = test\n" + Files.readString(issued.certificateFile()) + "\n"
                         + Files.readString(issued.keyFile()));
 
-        assertThatCode(() -> new TlsLayer(Tls.pem(all, all, authority.file()))).doesNotThrowAnyException();
+        assertThatCode(() -> load(Tls.pem(all, all, authority.file()))).doesNotThrowAnyException();
     }
 
     @Test
@@ -108,13 +109,13 @@ class CredentialsTest {
     void readsKeyStores() throws GeneralSecurityException, IOException {
         Path store = authority.keyStore(issued, "right");
 
-        assertThatThrownBy(() -> new TlsLayer(Tls.pkcs12(store, "wrong")))
+        assertThatThrownBy(() -> load(Tls.pkcs12(store, "wrong")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("password");
-        assertThatThrownBy(() -> new TlsLayer(Tls.pkcs12(directory.resolve("none"), "right")))
+        assertThatThrownBy(() -> load(Tls.pkcs12(directory.resolve("none"), "right")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none");
-        assertThatCode(() -> new TlsLayer(Tls.pkcs12(store, "right"))).doesNotThrowAnyException();
+        assertThatCode(() -> load(Tls.pkcs12(store, "right"))).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
@@ -126,7 +127,7 @@ class CredentialsTest {
                     file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n  "), Charset.forName(charset));
         }
 
-        assertThat(new TlsLayer(authority.tls(issued)).own()).contains(issued.certificate());
+        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
     }
 
     @Test
@@ -135,7 +136,7 @@ class CredentialsTest {
         Files.write(issued.certificateFile(), issued.certificate().getEncoded());
         Files.write(issued.keyFile(), issued.keys().getPrivate().getEncoded());
 
-        assertThat(new TlsLayer(authority.tls(issued)).own()).contains(issued.certificate());
+        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
     }
 
     @Test
@@ -148,7 +149,7 @@ class CredentialsTest {
         int wrapperBytes = 26;
         TestAuthority.writePem(rsa.keyFile(), "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, wrapperBytes, pkcs8.length));
 
-        assertThat(new TlsLayer(authority.tls(rsa)).own()).contains(rsa.certificate());
+        assertThat(load(authority.tls(rsa)).own()).contains(rsa.certificate());
     }
 
     @Test
@@ -160,7 +161,7 @@ class CredentialsTest {
         byte[] key = der(0x30, der(0x02, new byte[] {1}), der(0x04, scalar), der(0xa0, p256));
         TestAuthority.writePem(issued.keyFile(), "EC PRIVATE KEY", key);
 
-        assertThat(new TlsLayer(authority.tls(issued)).own()).contains(issued.certificate());
+        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
         for (int length = 0; length < key.length; length++) {
             assertThat(PrivateKeys.decode(Arrays.copyOf(key, length))).isEmpty();
         }
@@ -196,7 +197,7 @@ class CredentialsTest {
         TestAuthority.Issued leaf = mid.issue(1);
         Files.writeString(
                 leaf.certificateFile(), Files.readString(mid.file()) + Files.readString(leaf.certificateFile()));
-        CertificateMonitor monitor = new CertificateMonitor(NodeId.of(1), new TlsLayer(root.tls(leaf)));
+        CertificateMonitor monitor = new CertificateMonitor(NodeId.of(1), load(root.tls(leaf)));
 
         try (LogCapture log = new LogCapture()) {
             monitor.check();
@@ -207,7 +208,7 @@ class CredentialsTest {
     }
 
     private void assertRefused(Path certificates, Path key, String reason) {
-        assertThatThrownBy(() -> new TlsLayer(Tls.pem(certificates, key, authority.file())))
+        assertThatThrownBy(() -> load(Tls.pem(certificates, key, authority.file())))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(reason);
     }

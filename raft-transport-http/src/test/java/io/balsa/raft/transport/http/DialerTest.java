@@ -18,7 +18,7 @@ class DialerTest {
 
     private static final HttpTransportOptions OPTIONS = new HttpTransportOptions(
             Optional.empty(),
-            new HttpTransportOptions.Security(Optional.empty(), false, Duration.ofSeconds(10)),
+            new HttpTransportOptions.Security(false, false, Duration.ofSeconds(10)),
             ProtocolRange.SUPPORTED,
             new HttpTransportOptions.Limits(Map.of(), 1024),
             Duration.ofSeconds(1),

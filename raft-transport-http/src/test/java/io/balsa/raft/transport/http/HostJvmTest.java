@@ -152,7 +152,7 @@ class HostJvmTest {
     @Test
     void reportsADeadServerThread() {
         StandaloneServer server = StandaloneServer.bind(Address.parse("127.0.0.1:0"), Optional.empty(), false);
-        server.start(RaftHandler.UNAVAILABLE, Runnable::run);
+        server.start(HttpTransport.PATH, RaftHandler.UNAVAILABLE, Runnable::run);
         Optional<String> whileRunning = server.failure();
 
         server.stop();

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -44,9 +43,7 @@ class PeerAddressTest {
         "bücher.example:1, xn--bcher-kva.example:1"
     })
     void mayBeSpelledInOrdinaryWays(String text, String dialled) {
-        var plain = new HttpTransportOptions.Security(Optional.empty(), false, Duration.ZERO);
-
-        assertThat(Address.ofPeer(text, plain)).hasToString(dialled);
+        assertThat(Address.ofPeer(text, false)).hasToString(dialled);
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ class RenewingCredentialsTest {
         TestAuthority.Issued old = authority.issue(1);
         TestAuthority.Issued renewed = authority.issue(1);
         RenewingCredentials credentials =
-                new RenewingCredentials(authority.tls(old).source().orElseThrow(), Duration.ZERO);
+                new RenewingCredentials(new PemCredentials(old.certificateFile(), old.keyFile(), authority.file()), Duration.ZERO);
 
         Files.write(old.certificateFile(), Files.readAllBytes(renewed.certificateFile()));
         assertThat(credentials.get().chain()).containsExactly(old.certificate());

@@ -77,7 +77,7 @@ final class SilentPeer implements AutoCloseable {
                 connection.getOutputStream().write(helloResponse.getBytes(StandardCharsets.US_ASCII));
                 head = RawPeer.readHead(connection.getInputStream());
             }
-            if (head.startsWith("POST " + StreamHandler.PATH)) {
+            if (head.startsWith("POST " + Hello.STREAM_PATH)) {
                 streams.incrementAndGet();
             }
         } catch (IOException e) {

@@ -136,6 +136,10 @@ final class TestAuthority {
         return context;
     }
 
+    static TlsLayer load(Tls tls) throws IOException {
+        return tls.load();
+    }
+
     static void writePem(Path file, String label, byte[] bytes) throws IOException {
         String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
         Files.writeString(file, "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n");
