@@ -9,7 +9,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.remote.RequestRejectedException.Reason;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Right;
-import io.balsa.raft.transport.http.TestCertificate;
+import io.balsa.raft.transport.http.tls.TestCertificate;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;

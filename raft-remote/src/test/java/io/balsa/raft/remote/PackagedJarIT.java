@@ -3,7 +3,7 @@ package io.balsa.raft.remote;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.transport.http.TestCertificate;
+import io.balsa.raft.transport.http.tls.TestCertificate;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

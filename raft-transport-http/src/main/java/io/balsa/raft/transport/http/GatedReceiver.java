@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.http;
 
-import static io.balsa.raft.transport.http.TransportLog.LOG;
+import static io.balsa.raft.transport.http.support.TransportLog.LOG;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.Transport.Receiver;

@@ -1,12 +1,32 @@
 package io.balsa.raft.transport.http;
 
-import static io.balsa.raft.transport.http.TransportLog.LOG;
+import static io.balsa.raft.transport.http.support.TransportLog.LOG;
 
 import com.sun.net.httpserver.HttpHandler;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Transport.Receiver;
+import io.balsa.raft.transport.http.inbound.ConnectionCheck;
+import io.balsa.raft.transport.http.inbound.HelloHandler;
+import io.balsa.raft.transport.http.inbound.InboundStreams;
+import io.balsa.raft.transport.http.inbound.RaftHandler;
+import io.balsa.raft.transport.http.inbound.RefusalLog;
+import io.balsa.raft.transport.http.inbound.ServerThreads;
+import io.balsa.raft.transport.http.inbound.Sessions;
+import io.balsa.raft.transport.http.inbound.StandaloneServer;
+import io.balsa.raft.transport.http.inbound.StreamHandler;
+import io.balsa.raft.transport.http.outbound.Dialer;
+import io.balsa.raft.transport.http.outbound.LinkServices;
+import io.balsa.raft.transport.http.outbound.LinkTimer;
+import io.balsa.raft.transport.http.outbound.OutboundLink;
+import io.balsa.raft.transport.http.outbound.PeerLinks;
+import io.balsa.raft.transport.http.support.HttpTransportOptions;
+import io.balsa.raft.transport.http.support.LogDeduplicator;
+import io.balsa.raft.transport.http.support.NamedThreads;
+import io.balsa.raft.transport.http.tls.CertificateMonitor;
+import io.balsa.raft.transport.http.tls.TlsLayer;
+import io.balsa.raft.transport.http.wire.Address;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;

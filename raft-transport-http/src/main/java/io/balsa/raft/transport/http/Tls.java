@@ -1,6 +1,12 @@
 package io.balsa.raft.transport.http;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.transport.http.tls.CertificateText;
+import io.balsa.raft.transport.http.tls.CredentialSource;
+import io.balsa.raft.transport.http.tls.KeyStoreCredentials;
+import io.balsa.raft.transport.http.tls.PemCredentials;
+import io.balsa.raft.transport.http.tls.SharedSecret;
+import io.balsa.raft.transport.http.tls.TlsLayer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

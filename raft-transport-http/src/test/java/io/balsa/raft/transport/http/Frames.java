@@ -4,33 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.http.wire.FrameEncoder;
+import io.balsa.raft.transport.http.wire.FrameType;
+import io.balsa.raft.transport.http.wire.WireFrame;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Frames for tests. */
-final class Frames {
+public final class Frames {
 
     private Frames() {}
 
     /** A frame of four bytes. */
-    static Frame numbered(Lane lane, int number) {
+    public static Frame numbered(Lane lane, int number) {
         return sized(lane, number, Integer.BYTES);
     }
 
     /** A frame of this size that begins with a number. */
-    static Frame sized(Lane lane, int number, int bytes) {
+    public static Frame sized(Lane lane, int number, int bytes) {
         ByteBuffer payload = ByteBuffer.allocate(bytes).putInt(0, number);
         return new Frame(1, lane, List.of(payload));
     }
 
     /** A frame as it is on the wire. */
-    static byte[] encoded(FrameType type, int group, ByteBuffer payload) {
+    public static byte[] encoded(FrameType type, int group, ByteBuffer payload) {
         return run(type, group, List.of(payload));
     }
 
     /** The same bytes as a few payloads. */
-    static List<ByteBuffer> split(byte[] bytes, RandomGenerator random) {
+    public static List<ByteBuffer> split(byte[] bytes, RandomGenerator random) {
         int cut = random.nextInt(bytes.length + 1);
         return random.nextBoolean()
                 ? List.of(ByteBuffer.wrap(bytes))
@@ -38,7 +41,7 @@ final class Frames {
     }
 
     /** Frames as they are on the wire when they travel together. */
-    static byte[] run(FrameType type, int group, List<ByteBuffer> payloads) {
+    public static byte[] run(FrameType type, int group, List<ByteBuffer> payloads) {
         int length = payloads.stream()
                 .mapToInt(payload -> WireFrame.LENGTH_BYTES + payload.remaining())
                 .sum();

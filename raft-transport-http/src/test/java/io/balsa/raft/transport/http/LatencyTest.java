@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
+import io.balsa.raft.transport.http.wire.Hello;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -10,6 +10,8 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.Transport;
+import io.balsa.raft.transport.http.wire.Address;
+import io.balsa.raft.transport.http.wire.Hello;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

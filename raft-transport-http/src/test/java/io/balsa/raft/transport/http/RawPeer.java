@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import io.balsa.raft.transport.http.wire.Hello;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,13 +14,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Speaks HTTP to a transport by hand, so that it can say what no peer would. */
-final class RawPeer implements AutoCloseable {
+public final class RawPeer implements AutoCloseable {
 
     /** The head of an answer. */
-    record Response(int status, Map<String, String> headers) {
+    public record Response(int status, Map<String, String> headers) {
 
         /** The permit to open a stream. */
-        String session() {
+        public String session() {
             return headers.getOrDefault(Hello.SESSION, "none");
         }
     }
@@ -31,17 +32,17 @@ final class RawPeer implements AutoCloseable {
 
     private final Socket socket;
 
-    RawPeer(int port) throws IOException {
+    public RawPeer(int port) throws IOException {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    RawPeer(Socket connected) throws IOException {
+    public RawPeer(Socket connected) throws IOException {
         socket = connected;
         socket.setSoTimeout(TIMEOUT_MILLIS);
     }
 
     /** The headers of a flawless hello of node 9 to node 1. */
-    static Map<String, String> hello() {
+    public static Map<String, String> hello() {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(Hello.CLUSTER, "test");
         headers.put(Hello.FROM, "9");
@@ -60,7 +61,7 @@ final class RawPeer implements AutoCloseable {
         return headers;
     }
 
-    Response sayHello(Map<String, String> headers) throws IOException {
+    public Response sayHello(Map<String, String> headers) throws IOException {
         StringBuilder request =
                 new StringBuilder("POST /raft/v1/hello HTTP/1.1\r\nHost: test\r\nContent-Length: 0\r\n");
         headers.forEach(
@@ -70,16 +71,16 @@ final class RawPeer implements AutoCloseable {
     }
 
     /** Says hello and begins a stream. */
-    void openStream() throws IOException {
+    public void openStream() throws IOException {
         beginStream(sayHello(hello()).session());
     }
 
-    void beginStream(String session) throws IOException {
+    public void beginStream(String session) throws IOException {
         send("POST /raft/v1/stream?session=" + session
                 + " HTTP/1.1\r\nHost: test\r\nTransfer-Encoding: chunked\r\n\r\n");
     }
 
-    void sendChunk(byte[] bytes) throws IOException {
+    public void sendChunk(byte[] bytes) throws IOException {
         // In one write: after half of it the other side may already have seen enough and closed.
         ByteArrayOutputStream chunk = new ByteArrayOutputStream();
         chunk.writeBytes((Integer.toHexString(bytes.length) + "\r\n").getBytes(StandardCharsets.US_ASCII));
@@ -88,12 +89,12 @@ final class RawPeer implements AutoCloseable {
         socket.getOutputStream().write(chunk.toByteArray());
     }
 
-    void send(String text) throws IOException {
+    public void send(String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Waits until the other side closes, and tells whether it said nothing before. */
-    boolean isClosedWithoutResponse() throws IOException {
+    public boolean isClosedWithoutResponse() throws IOException {
         try {
             return socket.getInputStream().read() < 0;
         } catch (SocketTimeoutException e) {

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 
 /** A receiver that remembers what it was given. */
-final class Recorder implements Receiver {
+public final class Recorder implements Receiver {
 
     /** A frame that has arrived. */
-    record Received(NodeId from, int group, ByteBuffer payload) {}
+    public record Received(NodeId from, int group, ByteBuffer payload) {}
 
     private final List<Received> frames = new ArrayList<>();
     private final List<NodeId> unreachable = new ArrayList<>();
@@ -19,16 +19,16 @@ final class Recorder implements Receiver {
     private final Semaphore permit = new Semaphore(1);
 
     /** Is slow with the next frame, as if a thread had no processor: takes it when {@link #resume} is called. */
-    void pause() {
+    public void pause() {
         permit.acquireUninterruptibly();
     }
 
-    void resume() {
+    public void resume() {
         permit.release();
     }
 
     /** Whether a frame has come that is not taken yet. */
-    boolean hasBlockedFrame() {
+    public boolean hasBlockedFrame() {
         return permit.hasQueuedThreads();
     }
 
@@ -51,20 +51,20 @@ final class Recorder implements Receiver {
         gone.add(peer);
     }
 
-    synchronized List<Received> frames() {
+    public synchronized List<Received> frames() {
         return List.copyOf(frames);
     }
 
-    synchronized List<NodeId> unreachable() {
+    public synchronized List<NodeId> unreachable() {
         return List.copyOf(unreachable);
     }
 
-    synchronized List<NodeId> gone() {
+    public synchronized List<NodeId> gone() {
         return List.copyOf(gone);
     }
 
     /** The first four bytes of each frame. */
-    List<Integer> numbers() {
+    public List<Integer> numbers() {
         return frames().stream()
                 .map(frame -> frame.payload().getInt(frame.payload().position()))
                 .toList();

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A started transport with its receiver. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
 
-    static final Duration SILENCE = Duration.ofMillis(250);
+    public static final Duration SILENCE = Duration.ofMillis(250);
 
-    final NodeId id;
-    final Recorder recorder = new Recorder();
-    final HttpTransport transport;
+    public final NodeId id;
+    public final Recorder recorder = new Recorder();
+    public final HttpTransport transport;
 
     private Server(long id, String listen, UnaryOperator<HttpTransport.Builder> settings) {
         this.id = NodeId.of(id);
@@ -30,22 +30,22 @@ final class Server implements AutoCloseable {
                 .build();
     }
 
-    static Server start(long id) {
+    public static Server start(long id) {
         return start(id, "127.0.0.1:0", settings -> settings);
     }
 
-    static Server start(long id, UnaryOperator<HttpTransport.Builder> settings) {
+    public static Server start(long id, UnaryOperator<HttpTransport.Builder> settings) {
         return start(id, "127.0.0.1:0", settings);
     }
 
-    static Server start(long id, String listen, UnaryOperator<HttpTransport.Builder> settings) {
+    public static Server start(long id, String listen, UnaryOperator<HttpTransport.Builder> settings) {
         Server server = new Server(id, listen, settings);
         server.transport.start(new NodeIdentity("test", server.id, id), server.recorder);
         return server;
     }
 
     /** The address of a server that has just stopped. */
-    static String closedAddress() {
+    public static String closedAddress() {
         try (HttpTransport transport =
                 HttpTransport.builder().listen("127.0.0.1:0").build()) {
             transport.bind();
@@ -53,42 +53,42 @@ final class Server implements AutoCloseable {
         }
     }
 
-    static void connect(Server one, Server two) {
+    public static void connect(Server one, Server two) {
         one.setPeers(two.member());
         two.setPeers(one.member());
     }
 
     /** Sends a numbered frame until it arrives: frames are dropped while a link is down. */
-    static void awaitDelivery(Server from, Server to, int number) {
+    public static void awaitDelivery(Server from, Server to, int number) {
         await().untilAsserted(() -> {
             from.send(to, number);
             assertThat(to.hasReceived(number)).isTrue();
         });
     }
 
-    Member member() {
+    public Member member() {
         return new Member(id, transport.address());
     }
 
-    void setPeers(Member... peers) {
+    public void setPeers(Member... peers) {
         transport.members(List.of(peers));
     }
 
-    void send(Server to, int number) {
+    public void send(Server to, int number) {
         send(to.id, Frames.numbered(Lane.ENTRIES, number));
     }
 
-    void send(NodeId to, Frame frame) {
+    public void send(NodeId to, Frame frame) {
         transport.send(to, frame);
         transport.flush();
     }
 
     /** How the only link is doing. */
-    LinkStatus link() {
+    public LinkStatus link() {
         return transport.links().get(0);
     }
 
-    boolean hasReceived(int number) {
+    public boolean hasReceived(int number) {
         return recorder.numbers().contains(number);
     }
 

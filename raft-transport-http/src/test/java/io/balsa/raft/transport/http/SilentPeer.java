@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.http;
 
+import io.balsa.raft.transport.http.wire.Hello;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A peer whose machine hangs: connections are accepted, for the kernel does that, but nothing is read. It may say hello
  * before it falls silent.
  */
-final class SilentPeer implements AutoCloseable {
+public final class SilentPeer implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
@@ -21,12 +22,12 @@ final class SilentPeer implements AutoCloseable {
     private final String helloResponse;
 
     /** Not even a hello is answered. */
-    static SilentPeer fromTheStart() throws IOException {
+    public static SilentPeer fromTheStart() throws IOException {
         return new SilentPeer("");
     }
 
     /** Answers hellos as this node, and then reads nothing of the stream. */
-    static SilentPeer afterHello(long node) throws IOException {
+    public static SilentPeer afterHello(long node) throws IOException {
         return new SilentPeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE + ": 1\r\n"
                 + Hello.SESSION + ": 77\r\n\r\n");
     }
@@ -36,21 +37,21 @@ final class SilentPeer implements AutoCloseable {
         startDaemon(this::accept);
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
     /** How many streams have begun. */
-    int streams() {
+    public int streams() {
         return streams.get();
     }
 
-    int connections() {
+    public int connections() {
         return connections.size();
     }
 
     /** Ends all connections there are, and goes on to accept others. */
-    void hangUp() throws IOException {
+    public void hangUp() throws IOException {
         for (Socket connection : connections) {
             connection.close();
         }

@@ -1,7 +1,9 @@
 package io.balsa.raft.transport.http;
 
-import static io.balsa.raft.transport.http.CertificateTemplate.der;
+import static io.balsa.raft.transport.http.tls.CertificateTemplate.der;
 
+import io.balsa.raft.transport.http.tls.CertificateTemplate;
+import io.balsa.raft.transport.http.tls.TlsLayer;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +27,10 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** An authority for certificates, which signs whatever a test wants. */
-final class TestAuthority {
+public final class TestAuthority {
 
     /** Somebody's certificate and key, and where they are as PEM files. */
-    record Issued(X509Certificate certificate, KeyPair keys, Path certificateFile, Path keyFile) {}
+    public record Issued(X509Certificate certificate, KeyPair keys, Path certificateFile, Path keyFile) {}
 
     private static final byte[] SUBJECT_ALTERNATIVE_NAME = {0x55, 0x1d, 0x11};
     private static final byte[] BASIC_CONSTRAINTS = {0x55, 0x1d, 0x13};
@@ -39,12 +41,12 @@ final class TestAuthority {
     private final KeyPair keys = newKeys();
     private final X509Certificate certificate;
 
-    TestAuthority(String name, Path directory) throws GeneralSecurityException, IOException {
+    public TestAuthority(String name, Path directory) throws GeneralSecurityException, IOException {
         this(name, directory, Optional.empty(), Duration.ofDays(100));
     }
 
     /** An intermediate authority, or a root if there is no issuer. */
-    TestAuthority(String name, Path directory, Optional<TestAuthority> issuer, Duration validity)
+    public TestAuthority(String name, Path directory, Optional<TestAuthority> issuer, Duration validity)
             throws GeneralSecurityException, IOException {
         this.name = name;
         this.directory = directory;
@@ -58,7 +60,7 @@ final class TestAuthority {
     }
 
     /** Its own certificate. */
-    Path file() {
+    public Path file() {
         return directory.resolve(name + ".pem");
     }
 
@@ -75,15 +77,15 @@ final class TestAuthority {
     }
 
     /** For a node of the cluster {@code test} on this machine. */
-    Issued issue(long node) throws GeneralSecurityException, IOException {
+    public Issued issue(long node) throws GeneralSecurityException, IOException {
         return issue("raft://test/" + node, Duration.ofDays(90));
     }
 
-    Issued issue(String uri, Duration validity) throws GeneralSecurityException, IOException {
+    public Issued issue(String uri, Duration validity) throws GeneralSecurityException, IOException {
         return issue(uri, validity, newKeys());
     }
 
-    Issued issue(String uri, Duration validity, KeyPair own) throws GeneralSecurityException, IOException {
+    public Issued issue(String uri, Duration validity, KeyPair own) throws GeneralSecurityException, IOException {
         byte[] names = der(
                 0x30,
                 der(0x86, uri.getBytes(StandardCharsets.US_ASCII)),
@@ -100,12 +102,12 @@ final class TestAuthority {
     }
 
     /** Everything that {@link Tls#pem} wants. */
-    Tls tls(Issued issued) {
+    public Tls tls(Issued issued) {
         return Tls.pem(issued.certificateFile(), issued.keyFile(), file());
     }
 
     /** The same in a PKCS #12 file, as keytool leaves it. */
-    Path keyStore(Issued issued, String password) throws GeneralSecurityException, IOException {
+    public Path keyStore(Issued issued, String password) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         Key key = issued.keys().getPrivate();
@@ -119,7 +121,7 @@ final class TestAuthority {
     }
 
     /** The way of an application that makes its own context; without a certificate if there is none. */
-    SSLContext context(Optional<Issued> issued) throws GeneralSecurityException, IOException {
+    public SSLContext context(Optional<Issued> issued) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setCertificateEntry("authority", certificate);
@@ -136,11 +138,11 @@ final class TestAuthority {
         return context;
     }
 
-    static TlsLayer load(Tls tls) throws IOException {
+    public static TlsLayer load(Tls tls) throws IOException {
         return tls.load();
     }
 
-    static void writePem(Path file, String label, byte[] bytes) throws IOException {
+    public static void writePem(Path file, String label, byte[] bytes) throws IOException {
         String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
         Files.writeString(file, "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n");
     }

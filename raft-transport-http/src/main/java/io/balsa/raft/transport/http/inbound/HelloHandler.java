@@ -1,0 +1,144 @@
+package io.balsa.raft.transport.http.inbound;
+
+import static io.balsa.raft.transport.http.support.TransportLog.LOG;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.transport.http.wire.Hello;
+import io.balsa.raft.transport.http.wire.ProtocolRange;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Decides whom we listen to. Safe for any number of threads. */
+public final class HelloHandler {
+
+    /**
+     * Why not.
+     *
+     * @param status of the answer
+     * @param reason in one sentence, which goes into a header
+     */
+    private record Refusal(int status, String reason) {}
+
+    /** What a peer is told that asks for a stream which has ended here without its knowing. */
+    private static final String NO_ACTIVE_STREAM = "this session has no active stream";
+
+    /** What the JDK calls the thread that serves all requests if a server has no executor; one stream would occupy it. */
+    private static final String DISPATCHER = "HTTP-Dispatcher";
+
+    private final NodeIdentity self;
+    private final ProtocolRange protocols;
+    private final ConnectionCheck check;
+    private final Sessions sessions;
+    private final InboundStreams streams;
+    private final Consumer<Hello> onAccepted;
+    private final KnownStores stores = new KnownStores();
+    private final RefusalLog refusals;
+
+    /** Tells {@code onAccepted} who has been let in. */
+    public HelloHandler(
+            NodeIdentity self,
+            ProtocolRange protocols,
+            ConnectionCheck check,
+            RefusalLog refusals,
+            Sessions sessions,
+            InboundStreams streams,
+            Consumer<Hello> onAccepted) {
+        this.self = self;
+        this.protocols = protocols;
+        this.check = check;
+        this.refusals = refusals;
+        this.sessions = sessions;
+        this.streams = streams;
+        this.onAccepted = onAccepted;
+    }
+
+    void handle(HttpExchange exchange) throws IOException {
+        Headers headers = exchange.getRequestHeaders();
+        Hello hello;
+        try {
+            hello = Hello.read(name -> Optional.ofNullable(headers.getFirst(name)));
+        } catch (IllegalArgumentException e) {
+            String host = exchange.getRemoteAddress().getAddress().getHostAddress();
+            refuse(
+                    exchange,
+                    new Refusal(Hello.MALFORMED, String.valueOf(e.getMessage())),
+                    "an unknown client at " + host);
+            return;
+        }
+        Optional<Refusal> refusal = validate(exchange, hello);
+        if (refusal.isPresent()) {
+            refuse(exchange, refusal.get(), "a peer claiming to be " + hello.sender());
+        } else {
+            accept(exchange, hello);
+        }
+    }
+
+    private Optional<Refusal> validate(HttpExchange exchange, Hello hello) {
+        NodeIdentity sender = hello.sender();
+        String reason = null;
+        if (!exchange.getRequestMethod().equals("POST")) {
+            return Optional.of(new Refusal(Hello.MALFORMED, "the handshake must use POST"));
+        }
+        Optional<String> unauthorized = check.refusalReason(exchange, sender);
+        if (unauthorized.isPresent()) {
+            return unauthorized.map(text -> new Refusal(Hello.FORBIDDEN, text));
+        }
+        if (Thread.currentThread().getName().equals(DISPATCHER)) {
+            return Optional.of(new Refusal(Hello.UNAVAILABLE, "the host HTTP server has no executor; set one"));
+        }
+        if (!sender.cluster().equals(self.cluster())) {
+            reason = "this server belongs to cluster '" + self.cluster() + "', not '" + sender.cluster() + "'";
+        } else if (!hello.receiver().equals(self.node())) {
+            reason = "this server is " + self.node() + ", not " + hello.receiver();
+        } else if (sender.node().equals(self.node())) {
+            reason = "this server itself is " + self.node() + "; node ids must be unique";
+        } else if (streams.hasDuplicateProcess(hello)) {
+            reason = "another process with the id " + sender.node() + " is already connected";
+        }
+        if (reason != null) {
+            return Optional.of(new Refusal(Hello.WRONG_PEER, reason));
+        }
+        if (protocols.highestCommon(hello.protocols()).isEmpty()) {
+            return Optional.of(new Refusal(
+                    Hello.WRONG_PROTOCOL,
+                    "this server supports protocol versions " + protocols + ", not " + hello.protocols()));
+        }
+        return hello.session()
+                .filter(session -> !streams.isActive(session))
+                .map(session -> new Refusal(Hello.WRONG_PEER, NO_ACTIVE_STREAM));
+    }
+
+    private void refuse(HttpExchange exchange, Refusal refusal, String client) throws IOException {
+        if (refusal.reason().equals(NO_ACTIVE_STREAM)) {
+            LOG.debug("{}: {} must reconnect: {}", self.node(), client, refusal.reason());
+        } else {
+            refusals.refused(client, refusal.reason());
+        }
+        exchange.getResponseHeaders().set(Hello.REASON, refusal.reason());
+        RaftHandler.respond(exchange, refusal.status());
+    }
+
+    private void accept(HttpExchange exchange, Hello hello) throws IOException {
+        if (stores.replaces(hello.sender())) {
+            LOG.warn(
+                    "{}: {} reconnected with a different store and has lost its log and votes; it does not count toward a quorum until it catches up",
+                    self.node(),
+                    hello.sender().node());
+        }
+        refusals.forget("a peer claiming to be " + hello.sender());
+        Headers headers = exchange.getResponseHeaders();
+        headers.set(Hello.NODE, Long.toString(self.node().value()));
+        headers.set(Hello.STORE, Hello.hex(self.storeId()));
+        protocols
+                .highestCommon(hello.protocols())
+                .ifPresent(chosen -> headers.set(Hello.PROTOCOL, Integer.toString(chosen)));
+        if (hello.session().isEmpty()) {
+            headers.set(Hello.SESSION, Hello.hex(sessions.open(hello)));
+        }
+        onAccepted.accept(hello); // first, so that the peer's first frame can be replied to
+        RaftHandler.respond(exchange, Hello.ACCEPTED);
+    }
+}

@@ -1,0 +1,91 @@
+package io.balsa.raft.transport.http.inbound;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.balsa.raft.transport.Transport.Receiver;
+import io.balsa.raft.transport.http.wire.FrameException;
+import io.balsa.raft.transport.http.wire.Hello;
+import io.balsa.raft.transport.http.wire.StreamListener;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Reads the streams of peers, each on the thread that serves the request, for as long as it lasts.
+ *
+ * <p>It never answers, and always throws in the end: the client does not look at an answer before it has sent its body, but
+ * a handler that throws makes the server close the connection, and that it sees at once.
+ *
+ * <p>Safe for any number of threads.
+ */
+public final class StreamHandler {
+
+    
+
+    private static final String SESSION_QUERY = "session=";
+
+    private final RefusalLog refusals;
+    private final ConnectionCheck check;
+    private final Sessions sessions;
+    private final InboundStreams streams;
+    private final ServerThreads threads;
+    private final int maxFrameBytes;
+    private final Receiver receiver;
+    private final StreamListener listener;
+
+    public StreamHandler(
+            RefusalLog refusals,
+            ConnectionCheck check,
+            Sessions sessions,
+            InboundStreams streams,
+            ServerThreads threads,
+            int maxFrameBytes,
+            Receiver receiver,
+            StreamListener listener) {
+        this.refusals = refusals;
+        this.check = check;
+        this.sessions = sessions;
+        this.streams = streams;
+        this.threads = threads;
+        this.maxFrameBytes = maxFrameBytes;
+        this.receiver = receiver;
+        this.listener = listener;
+    }
+
+    void handle(HttpExchange exchange) throws IOException {
+        long session = sessionOf(exchange);
+        Hello hello = sessions.redeem(session).orElseThrow(() -> new IOException("stream opened without a handshake"));
+        InboundStream stream = new InboundStream(
+                hello,
+                session,
+                () -> check.refusalReason(exchange, hello.sender()).isEmpty());
+        if (!stream.isAuthorized()) {
+            throw new IOException("the stream's sender does not match the handshake");
+        }
+        threads.admit();
+        if (!streams.add(stream)) {
+            throw new IOException("the transport is closed");
+        }
+        try {
+            stream.read(exchange.getRequestBody(), maxFrameBytes, listener, receiver);
+        } catch (FrameException e) {
+            refusals.refused(
+                    "the " + hello.kind().label() + " stream of " + stream.peer(), String.valueOf(e.getMessage()));
+        } finally {
+            streams.remove(stream);
+            if (!stream.isEnded()) {
+                listener.onStreamClosed(stream.peer());
+            }
+        }
+        throw new IOException("the stream has ended");
+    }
+
+    private static long sessionOf(HttpExchange exchange) throws IOException {
+        Optional<String> query = Optional.ofNullable(exchange.getRequestURI().getRawQuery())
+                .filter(text -> text.startsWith(SESSION_QUERY)
+                        && exchange.getRequestMethod().equals("POST"));
+        try {
+            return Hello.parseHex(query.orElse(SESSION_QUERY).substring(SESSION_QUERY.length()));
+        } catch (NumberFormatException e) {
+            throw new IOException("stream opened without a session id", e);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.balsa.raft.transport.http.outbound;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.transport.http.support.HttpTransportOptions;
+import io.balsa.raft.transport.http.tls.CertificateText;
+import io.balsa.raft.transport.http.tls.TlsLayer;
+import io.balsa.raft.transport.http.wire.Address;
+import io.balsa.raft.transport.http.wire.Hello;
+import io.balsa.raft.transport.http.wire.StreamKind;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * The requests a server makes of its peers. One for a transport; safe for any number of threads, and never blocks.
+ *
+ * <p>Cancelling a returned future ends its exchange.
+ */
+public final class Dialer {
+
+    private final NodeIdentity self;
+    private final HttpTransportOptions options;
+    private final Optional<TlsLayer> tls;
+    private final ExecutorService executor;
+    private final long incarnation = new SecureRandom().nextLong();
+    private final List<PeerClient> retired = new ArrayList<>();
+    private volatile PeerClient client;
+    private volatile Optional<Address> advertised = Optional.empty();
+
+    public Dialer(NodeIdentity self, HttpTransportOptions options, Optional<TlsLayer> tls, ExecutorService executor) {
+        this.self = self;
+        this.options = options;
+        this.tls = tls;
+        this.executor = executor;
+        this.client = newClient();
+    }
+
+    private PeerClient newClient() {
+        HttpClient.Builder settings = HttpClient.newBuilder()
+                // By default each connection would begin with an attempt to upgrade, which a stream can never complete.
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .connectTimeout(options.connectTimeout())
+                .executor(runningRejectedTasks(executor))
+                .sslContext(tls.map(TlsLayer::newContext).orElseGet(DisabledSslContext::new))
+                .sslParameters(TlsLayer.clientParameters());
+        return new PeerClient(settings, executor);
+    }
+
+    /**
+     * Runs a task on the calling thread once the pool is shut down: the client's selector thread ends only after it has closed
+     * its connections. Static, because a reference back to the client would keep it from being garbage-collected.
+     */
+    private static Executor runningRejectedTasks(ExecutorService threads) {
+        return task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException e) {
+                task.run();
+            }
+        };
+    }
+
+    /**
+     * From now on connects with the certificates of the moment, and uses no connection that was made before. The streams that
+     * are open stay so, and the client that serves them ends with the last of them.
+     */
+    public synchronized void renew() {
+        PeerClient before = client;
+        if (!before.isClosed()) {
+            client = newClient();
+            before.retire();
+            retired.add(before);
+            retired.removeIf(PeerClient::isClosed);
+        }
+    }
+
+    /** Cancels all requests and stops all clients. */
+    public synchronized void close() {
+        client.close();
+        retired.forEach(PeerClient::close);
+    }
+
+    public Optional<String> failure() {
+        return client.failure();
+    }
+
+    /** Sends this address with every hello and probe from now on. */
+    public void advertise(Address own) {
+        advertised = Optional.of(own);
+    }
+
+    HttpClient client() {
+        return client.jdkClient();
+    }
+
+    /** Asks to be let in; {@link #grantedSession} reads the answer. */
+    CompletableFuture<HttpResponse<Void>> hello(Address address, NodeId peer, StreamKind kind) {
+        return client.send(() -> helloRequest(address, peer, kind).build());
+    }
+
+    /** Asks whether a stream is still heard; {@link #isActive} reads the answer. */
+    CompletableFuture<HttpResponse<Void>> probe(Address address, NodeId peer, StreamKind kind, long session) {
+        return client.send(() -> helloRequest(address, peer, kind)
+                .header(Hello.SESSION, Hello.hex(session))
+                .build());
+    }
+
+    /** Opens a stream; the future completes when it has ended. */
+    CompletableFuture<HttpResponse<Void>> stream(Address address, NodeId peer, long session, FramePublisher frames) {
+        tls.ifPresent(layer -> layer.expect(address, peer));
+        // No timeout here: it would end the stream, however busy.
+        return client.send(
+                () -> HttpRequest.newBuilder(uri(address, Hello.STREAM_PATH + "?session=" + Hello.hex(session)))
+                        .POST(BodyPublishers.fromPublisher(frames))
+                        .build());
+    }
+
+    private HttpRequest.Builder helloRequest(Address address, NodeId peer, StreamKind kind) {
+        tls.ifPresent(layer -> layer.expect(address, peer));
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(address, Hello.PATH));
+        advertised.ifPresent(own -> request.header(Hello.ADDRESS, own.toString()));
+        return request.POST(BodyPublishers.noBody())
+                .timeout(options.requestTimeout())
+                .header(Hello.CLUSTER, self.cluster())
+                .header(Hello.FROM, Long.toString(self.node().value()))
+                .header(Hello.STORE, Hello.hex(self.storeId()))
+                .header(Hello.PROTOCOL, options.protocols().toString())
+                .header(Hello.TO, Long.toString(peer.value()))
+                .header(Hello.INCARNATION, Hello.hex(incarnation))
+                .header(Hello.STREAM, kind.label());
+    }
+
+    /** Whether what is sent goes through TLS. */
+    boolean encrypts() {
+        return tls.isPresent();
+    }
+
+    private URI uri(Address address, String pathAndQuery) {
+        return address.uri(tls.isPresent(), pathAndQuery);
+    }
+
+    /**
+     * The session that this answer to a hello permits to open.
+     *
+     * @throws HelloRefusedException if it permits none
+     */
+    long grantedSession(HttpResponse<Void> response, NodeId peer) throws HelloRefusedException {
+        Optional<String> refusal = response.sslSession().flatMap(session -> refusalReason(session, peer));
+        if (refusal.isPresent()) {
+            throw new HelloRefusedException("the peer is not trusted: " + refusal.get());
+        }
+        Optional<String> reason = response.headers().firstValue(Hello.REASON);
+        if (response.statusCode() != Hello.ACCEPTED) {
+            throw new HelloRefusedException(reason.map(CertificateText::printable)
+                    .map(text -> "the peer rejected this node: " + text)
+                    .orElse("the peer is not a Raft server (HTTP status " + response.statusCode() + ")"));
+        }
+        try {
+            NodeId responder =
+                    Hello.parseNode(response.headers().firstValue(Hello.NODE).orElse(""));
+            if (!responder.equals(peer)) {
+                throw new HelloRefusedException("this address belongs to " + responder);
+            }
+            return Hello.parseHex(response.headers().firstValue(Hello.SESSION).orElse(""));
+        } catch (IllegalArgumentException e) {
+            throw new HelloRefusedException("the peer is not a Raft server");
+        }
+    }
+
+    private Optional<String> refusalReason(SSLSession session, NodeId peer) {
+        return tls.flatMap(layer -> layer.refusalReason(session, self.cluster(), peer));
+    }
+
+    /** Whether this answer to a probe says that the stream is heard. */
+    static boolean isActive(HttpResponse<Void> response) {
+        return response.statusCode() == Hello.ACCEPTED;
+    }
+
+    /** Why no answer came to a hello, for an operator. */
+    String describe(Throwable failure) {
+        String description = DialFailure.describe(failure);
+        if (description.equals(DialFailure.CLOSED)) {
+            return tls.isPresent()
+                    ? DialFailure.NOT_ACCEPTED
+                    : "the peer closed the connection without a response; it may require TLS";
+        }
+        return description.equals(DialFailure.TIMED_OUT) && tls.isPresent() ? description + ", or has no TLS" : description;
+    }
+}

@@ -1,0 +1,81 @@
+package io.balsa.raft.transport.http.outbound;
+
+import io.balsa.raft.transport.http.LinkStatus.Drops;
+import io.balsa.raft.transport.http.LinkStatus.Traffic;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What is counted for a peer. Safe for any number of threads, none of which waits. */
+final class LinkCounters {
+
+    private static final int ROUND_TRIP_WEIGHT = 8;
+
+    private final LongAdder connections = new LongAdder();
+    private final LongAdder sentFrames = new LongAdder();
+    private final LongAdder sentBytes = new LongAdder();
+    private final LongAdder receivedFrames = new LongAdder();
+    private final LongAdder receivedBytes = new LongAdder();
+    private final LongAdder droppedQueueFull = new LongAdder();
+    private final LongAdder droppedNoLink = new LongAdder();
+    private final LongAdder droppedLinkLost = new LongAdder();
+    private final LongAdder droppedTooLarge = new LongAdder();
+    private final AtomicLong roundTripNanos = new AtomicLong();
+
+    void connected() {
+        connections.increment();
+    }
+
+    void sent(int frames, int bytes) {
+        sentFrames.add(frames);
+        sentBytes.add(bytes);
+    }
+
+    void received(int frames, long bytes) {
+        receivedFrames.add(frames);
+        receivedBytes.add(bytes);
+    }
+
+    /** A keep-alive of ours has come back: takes the average that TCP takes, which follows slowly. */
+    void roundTrip(long nanos) {
+        roundTripNanos.updateAndGet(before -> before == 0 ? nanos : before + (nanos - before) / ROUND_TRIP_WEIGHT);
+    }
+
+    void droppedQueueFull() {
+        droppedQueueFull.increment();
+    }
+
+    void droppedNoLink() {
+        droppedNoLink.increment();
+    }
+
+    void droppedLinkLost(int frames) {
+        droppedLinkLost.add(frames);
+    }
+
+    void droppedTooLarge() {
+        droppedTooLarge.increment();
+    }
+
+    long connections() {
+        return connections.sum();
+    }
+
+    Optional<Duration> roundTrip() {
+        long nanos = roundTripNanos.get();
+        return nanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
+    }
+
+    Traffic sent() {
+        return new Traffic(sentFrames.sum(), sentBytes.sum());
+    }
+
+    Traffic received() {
+        return new Traffic(receivedFrames.sum(), receivedBytes.sum());
+    }
+
+    Drops dropped() {
+        return new Drops(droppedQueueFull.sum(), droppedNoLink.sum(), droppedLinkLost.sum(), droppedTooLarge.sum());
+    }
+}

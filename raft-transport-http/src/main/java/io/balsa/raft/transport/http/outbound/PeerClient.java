@@ -1,0 +1,147 @@
+package io.balsa.raft.transport.http.outbound;
+
+import static io.balsa.raft.transport.http.support.TransportLog.LOG;
+
+import io.balsa.raft.transport.http.support.JdkThreads;
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A JDK HTTP client and its open requests. Each request blocks one of the transport's threads, because
+ * {@link HttpClient#sendAsync} completes its futures in the common pool, which the application may keep busy.
+ *
+ * <p>Thread-safe; no method waits for a request.
+ */
+final class PeerClient {
+
+    /** Bounds the threads that a hanging name service can occupy. */
+    private static final int MAX_REQUESTS = 1024;
+
+    private final HttpClient client;
+    private final List<Thread> selectors;
+    private final Executor threads;
+    private final Set<CompletableFuture<?>> requests = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable LinkageError unusable;
+    private volatile boolean retired;
+    private volatile boolean closed;
+
+    PeerClient(HttpClient.Builder settings, Executor threads) {
+        JdkThreads.Started<HttpClient> started = JdkThreads.startedBy(settings::build);
+        this.client = started.value();
+        this.selectors = started.threads();
+        this.threads = threads;
+    }
+
+    HttpClient jdkClient() {
+        return client;
+    }
+
+    /** Starts a request; cancelling the result ends the exchange. Every failure is reported through the result. */
+    CompletableFuture<HttpResponse<Void>> send(Supplier<HttpRequest> request) {
+        CompletableFuture<HttpResponse<Void>> response = new CompletableFuture<>();
+        FutureTask<?> task = new FutureTask<>(() -> exchange(request, response), response);
+        var unused = response.whenComplete((result, failure) -> {
+            if (response.isCancelled()) {
+                task.cancel(true);
+            }
+        });
+        try {
+            requests.add(response);
+            if (closed || requests.size() > MAX_REQUESTS) {
+                throw new RejectedExecutionException(closed ? "the client is closed" : "too many open requests");
+            }
+            threads.execute(() -> {
+                task.run();
+                finished(response);
+            });
+        } catch (RuntimeException | Error e) {
+            response.completeExceptionally(e);
+            finished(response);
+        }
+        return response;
+    }
+
+    private void exchange(Supplier<HttpRequest> request, CompletableFuture<HttpResponse<Void>> response) {
+        try {
+            response.complete(client.send(request.get(), BodyHandlers.discarding()));
+        } catch (IOException e) {
+            fail(response, Objects.requireNonNullElse(e.getCause(), e)); // send() wraps the original
+        } catch (InterruptedException | RuntimeException | Error e) {
+            fail(response, e);
+        }
+    }
+
+    private void fail(CompletableFuture<?> response, Throwable cause) {
+        if (cause instanceof LinkageError error) {
+            unusable = error; // a class whose initializer ran out of memory never loads again
+        }
+        response.completeExceptionally(cause);
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
+    private void finished(CompletableFuture<?> response) {
+        requests.remove(response);
+        stopIfUnused();
+    }
+
+    /** Why no request can succeed any more. */
+    Optional<String> failure() {
+        Optional<String> failure = JdkThreads.failureOf(selectors)
+                .or(() -> Optional.ofNullable(unusable).map(error -> "the JDK's HTTP client failed with " + error));
+        return retired ? Optional.empty() : failure;
+    }
+
+    /** Lets the client stop after its last request. */
+    void retire() {
+        retired = true;
+        stopIfUnused();
+    }
+
+    /** Cancels all requests and lets the client stop. */
+    void close() {
+        closed = true;
+        requests.forEach(request -> request.cancel(true));
+        retire();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    private void stopIfUnused() {
+        if (retired && requests.isEmpty()) {
+            closed = true;
+            shutdownNow();
+            selectors.forEach(Thread::interrupt); // the only way to stop it on JDK 17
+        }
+    }
+
+    /** Calls {@code HttpClient.shutdownNow}, added in JDK 21. Its {@code close} would wait for the endless streams. */
+    private void shutdownNow() {
+        try {
+            MethodHandles.publicLookup()
+                    .findVirtual(HttpClient.class, "shutdownNow", MethodType.methodType(void.class))
+                    .invokeExact(client);
+        } catch (NoSuchMethodException | IllegalAccessException e) {
+            // an older JDK
+        } catch (Throwable e) {
+            LOG.warn("The HTTP client did not shut down; its thread ends when the client is garbage-collected", e);
+        }
+    }
+}

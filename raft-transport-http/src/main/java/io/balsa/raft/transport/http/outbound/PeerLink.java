@@ -1,0 +1,95 @@
+package io.balsa.raft.transport.http.outbound;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.http.LinkStatus;
+import io.balsa.raft.transport.http.wire.Address;
+import io.balsa.raft.transport.http.wire.KeepAlive;
+import io.balsa.raft.transport.http.wire.StreamKind;
+import java.util.function.Consumer;
+
+/** Both streams to a peer, and what is counted for it. Safe as {@link OutboundLink} is. */
+final class PeerLink {
+
+    private final NodeId peer;
+    private final int maxFrameBytes;
+    private final LinkCounters counters = new LinkCounters();
+    private final OutboundLink main;
+    private final OutboundLink bulk;
+    private long framesAtLastCheck = -1; // of the timer thread
+
+    PeerLink(NodeId peer, Address address, LinkServices services) {
+        this.peer = peer;
+        this.maxFrameBytes = services.options().limits().frameBytes();
+        this.main = new OutboundLink(peer, address, StreamKind.MAIN, services, counters);
+        this.bulk = new OutboundLink(peer, address, StreamKind.BULK, services, counters);
+    }
+
+    void forEachStream(Consumer<OutboundLink> action) {
+        action.accept(main);
+        action.accept(bulk);
+    }
+
+    void send(Frame frame) {
+        if (frame.sizeBytes() > maxFrameBytes) {
+            counters.droppedTooLarge();
+        } else {
+            streamOf(frame.lane()).send(frame);
+        }
+    }
+
+    long queuedBytes(Lane lane) {
+        return streamOf(lane).queuedBytes(lane);
+    }
+
+    private OutboundLink streamOf(Lane lane) {
+        return StreamKind.of(lane) == StreamKind.BULK ? bulk : main;
+    }
+
+    void flush() {
+        main.flush();
+        bulk.flush();
+    }
+
+    /** On the timer thread: whether a frame was sent or dropped since the last call. */
+    boolean wasUsed() {
+        long before = framesAtLastCheck;
+        framesAtLastCheck = counters.sent().frames() + counters.dropped().total();
+        return framesAtLastCheck != before;
+    }
+
+    /** Counts what came from the peer. */
+    void received(int frames, long bytes) {
+        counters.received(frames, bytes);
+    }
+
+    /** The peer tells which of our streams it hears. */
+    void acknowledge(KeepAlive keepAlive) {
+        for (KeepAlive.Ack stream : keepAlive.acks()) {
+            if (main.acknowledge(stream.session()) && stream.echoNanos() != 0) {
+                counters.roundTrip(System.nanoTime() - stream.echoNanos() - stream.heldNanos());
+            }
+            bulk.acknowledge(stream.session());
+        }
+    }
+
+    /** The peer has ended a stream to us. */
+    void inboundClosed() {
+        main.inboundClosed();
+    }
+
+    LinkStatus status() {
+        return new LinkStatus(
+                peer,
+                main.address().toString(),
+                main.state(),
+                counters.connections(),
+                counters.sent(),
+                counters.received(),
+                counters.dropped(),
+                main.queuedBytes() + bulk.queuedBytes(),
+                counters.roundTrip(),
+                main.problem());
+    }
+}

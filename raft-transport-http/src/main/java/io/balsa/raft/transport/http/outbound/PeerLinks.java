@@ -1,0 +1,215 @@
+package io.balsa.raft.transport.http.outbound;
+
+import static io.balsa.raft.transport.http.support.TransportLog.LOG;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.transport.AddressBook;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.http.LinkStatus;
+import io.balsa.raft.transport.http.tls.CertificateText;
+import io.balsa.raft.transport.http.wire.Address;
+import io.balsa.raft.transport.http.wire.Hello;
+import io.balsa.raft.transport.http.wire.KeepAlive;
+import io.balsa.raft.transport.http.wire.StreamListener;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The outbound links of a transport. Every member has one. A non-member that advertised its address gets one with the first
+ * frame for it, and loses it when no more frames follow.
+ *
+ * <p>Thread-safe. Sending over an existing link takes no lock.
+ */
+public final class PeerLinks implements StreamListener {
+
+    private final LinkServices services;
+    private final NodeId self;
+    private final AddressBook addresses;
+    private final LongAdder framesWithoutAddress = new LongAdder();
+    private final Map<NodeId, PeerLink> links = new ConcurrentHashMap<>();
+    private final Set<PeerLink> leaving = ConcurrentHashMap.newKeySet();
+    private volatile PeerLink[] flushed = {};
+
+    public PeerLinks(LinkServices services) {
+        this.services = services;
+        this.self = services.self().node();
+        this.addresses = services.addresses();
+    }
+
+    public synchronized void members(Collection<Member> peers) {
+        List<Member> usable = peers.stream()
+                .filter(peer -> !peer.id().equals(self))
+                .flatMap(peer -> usableAddressOf(peer).map(peer::withAddress).stream())
+                .toList();
+        List<NodeId> before =
+                links.keySet().stream().filter(addresses::isMember).toList();
+        addresses.members(usable);
+        removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : hasNoAddress(peer));
+        usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> admit(peer.id(), address)));
+    }
+
+    /** A member whose new address is unusable keeps the one it had. */
+    private Optional<String> usableAddressOf(Member peer) {
+        try {
+            return Optional.of(
+                    Address.ofPeer(peer.address(), services.options().security().tls()).toString());
+        } catch (IllegalArgumentException e) {
+            LOG.warn("{}: cannot send to {}: {}", self, peer.id(), e.getMessage());
+            return addresses.addressOf(peer.id());
+        }
+    }
+
+    private void admit(NodeId peer, Address address) {
+        if (services.dialer().encrypts() && !links.containsKey(peer)) {
+            services.executor().execute(() -> ReverseDnsCheck.warnIfSlow(self, address));
+        }
+        linkTo(peer, address).forEachStream(stream -> stream.moveTo(address));
+    }
+
+    private synchronized PeerLink linkTo(NodeId peer, Address address) {
+        PeerLink link = links.get(peer);
+        if (link == null) {
+            link = new PeerLink(peer, address, services);
+            links.put(peer, link);
+            flushed = links.values().toArray(PeerLink[]::new);
+            link.forEachStream(OutboundLink::start);
+        }
+        return link;
+    }
+
+    /** Called for each hello and probe that passed authentication. */
+    public void onAccepted(Hello hello) {
+        NodeId peer = hello.sender().node();
+        hello.address().ifPresent(address -> learn(peer, address));
+        ifLinked(peer, link -> link.forEachStream(OutboundLink::redialSoon));
+    }
+
+    private synchronized void learn(NodeId peer, String advertised) {
+        Optional<Address> before = services.addressOf(peer);
+        try {
+            addresses.learn(
+                    peer, Address.ofPeer(advertised, services.options().security().tls()).toString());
+        } catch (IllegalArgumentException e) {
+            LOG.debug("{}: ignoring the invalid address of {}: {}", self, peer, CertificateText.printable(advertised));
+            return;
+        }
+        if (before.isEmpty()) {
+            removeIf(this::hasNoAddress);
+        } else if (!before.equals(services.addressOf(peer))) {
+            ifLinked(peer, link -> link.forEachStream(stream -> stream.abandon(before.get())));
+        }
+    }
+
+    private boolean hasNoAddress(NodeId peer) {
+        return addresses.addressOf(peer).isEmpty();
+    }
+
+    /** On the timer thread: ends the links to non-members that were not used since the last call. */
+    public void endUnused() {
+        removeIf(peer -> !addresses.isMember(peer)
+                && !Objects.requireNonNull(links.get(peer)).wasUsed());
+    }
+
+    private synchronized void removeIf(Predicate<NodeId> condition) {
+        links.forEach((peer, link) -> {
+            if (condition.test(peer)) {
+                leaving.add(link);
+                links.remove(peer);
+                services.timer().execute(() -> {
+                    link.forEachStream(OutboundLink::end);
+                    leaving.remove(link);
+                });
+            }
+        });
+        flushed = links.values().toArray(PeerLink[]::new);
+    }
+
+    public void send(NodeId to, Frame frame) {
+        PeerLink link = links.get(to);
+        if (link != null) {
+            link.send(frame);
+        } else {
+            services.addressOf(to)
+                    .ifPresentOrElse(address -> linkTo(to, address).send(frame), framesWithoutAddress::increment);
+        }
+    }
+
+    public long queuedBytes(NodeId to, Lane lane) {
+        PeerLink link = links.get(to);
+        return link == null ? 0 : link.queuedBytes(lane);
+    }
+
+    public void flush() {
+        for (PeerLink link : flushed) {
+            link.flush();
+        }
+    }
+
+    /** On the timer thread: sends keep-alives and checks for silence. */
+    public void tick() {
+        links.forEach((peer, link) -> {
+ByteBuffer keepAlive = services.keepAliveFor(peer);
+link.forEachStream(stream -> stream.tick(keepAlive));
+});
+    }
+
+    public void forEachStream(Consumer<OutboundLink> action) {
+        links.values().forEach(link -> link.forEachStream(action));
+    }
+
+    /** The links to members, sorted by id. */
+    public List<LinkStatus> status() {
+        return links.values().stream()
+                .map(PeerLink::status)
+                .filter(status -> addresses.isMember(status.peer()))
+                .sorted(Comparator.comparing(LinkStatus::peer))
+                .toList();
+    }
+
+    public long framesWithoutAddress() {
+        return framesWithoutAddress.sum();
+    }
+
+    /** Ends all links; the timer must have stopped. */
+    public void close() {
+        forEachStream(OutboundLink::end);
+        leaving.forEach(link -> link.forEachStream(OutboundLink::end));
+    }
+
+    @Override
+    public void onFrames(NodeId from, int frames, long bytes) {
+        PeerLink link = links.get(from);
+        if (link != null) {
+            link.received(frames, bytes);
+        }
+    }
+
+    @Override
+    public void onKeepAlive(NodeId from, KeepAlive keepAlive) {
+        ifLinked(from, link -> link.acknowledge(keepAlive));
+    }
+
+    @Override
+    public void onStreamClosed(NodeId from) {
+        ifLinked(from, PeerLink::inboundClosed);
+    }
+
+    private void ifLinked(NodeId peer, Consumer<PeerLink> action) {
+        PeerLink link = links.get(peer);
+        if (link != null) {
+            action.accept(link);
+        }
+    }
+}

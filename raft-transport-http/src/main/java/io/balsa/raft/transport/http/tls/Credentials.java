@@ -1,0 +1,142 @@
+package io.balsa.raft.transport.http.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Who we are and whom we trust.
+ *
+ * @param key belongs to the first certificate
+ * @param chain our certificate, then those between it and its authority
+ * @param path our certificate and its issuers, up to and including the authority if we have its certificate
+ * @param authorities decides whose certificates are accepted
+ */
+record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier authorities) {
+
+    /**
+     * Checks that the parts fit, and orders the chain from our certificate upwards.
+     *
+     * @throws IOException in a sentence for an operator if they do not
+     */
+    static Credentials of(PrivateKey key, List<X509Certificate> chain, Collection<X509Certificate> authorities)
+            throws IOException {
+        if (chain.isEmpty()) {
+            throw new IOException("no certificate found");
+        }
+        if (authorities.isEmpty()) {
+            throw new IOException("no CA certificate found");
+        }
+        try {
+            for (X509Certificate own : chain) {
+                if (isKeyPair(key, own.getPublicKey())) {
+                    List<X509Certificate> ordered = Stream.concat(pathOf(own, chain).stream(), chain.stream())
+                            .distinct()
+                            .toList();
+                    List<X509Certificate> known =
+                            Stream.concat(chain.stream(), authorities.stream()).toList();
+                    return new Credentials(key, ordered, pathOf(own, known), verifierFor(authorities));
+                }
+            }
+            throw new IOException(
+                    "the private key does not match the certificate of " + CertificateText.subjectOf(chain.get(0)));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the certificate or its key cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** Follows issuers; of a reissued certificate it takes the one that expires last. */
+    private static List<X509Certificate> pathOf(X509Certificate own, List<X509Certificate> candidates) {
+        List<X509Certificate> path = new ArrayList<>();
+        Optional<X509Certificate> next = Optional.of(own);
+        while (next.isPresent() && !path.contains(next.get())) {
+            X509Certificate current = next.get();
+            path.add(current);
+            next = candidates.stream()
+                    .filter(issuer -> hasIssued(issuer, current))
+                    .max(Comparator.comparing(X509Certificate::getNotAfter));
+        }
+        return path;
+    }
+
+    private static boolean hasIssued(X509Certificate issuer, X509Certificate certificate) {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(
+                switch (key.getAlgorithm()) {
+                    case "EC" -> "SHA256withECDSA";
+                    case "EdDSA", "Ed25519", "Ed448" -> key.getAlgorithm();
+                    default -> "SHA256withRSA";
+                });
+        byte[] sample = {1, 2, 3};
+        signature.initSign(key);
+        signature.update(sample);
+        byte[] signed = signature.sign();
+        try {
+            signature.initVerify(publicKey);
+            signature.update(sample);
+            return signature.verify(signed);
+        } catch (InvalidKeyException | SignatureException e) {
+            return false; // of another algorithm or size
+        }
+    }
+
+    private static CertificateVerifier verifierFor(Collection<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        int number = 0;
+        for (X509Certificate authority : authorities) {
+            store.setCertificateEntry("authority-" + number++, authority);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        for (TrustManager candidate : factory.getTrustManagers()) {
+            if (candidate instanceof X509ExtendedTrustManager delegate) {
+                return new PkixVerifier(delegate);
+            }
+        }
+        throw new GeneralSecurityException("this JDK has no X.509 trust manager");
+    }
+
+    /** The JDK's way: a path of valid certificates to an authority, and the name of the host that was dialled. */
+    private record PkixVerifier(X509ExtendedTrustManager delegate) implements CertificateVerifier {
+
+        @Override
+        public void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+            delegate.checkServerTrusted(chain, type, engine);
+        }
+
+        @Override
+        public void verifyClient(X509Certificate[] chain, String type) throws CertificateException {
+            delegate.checkClientTrusted(chain, type);
+        }
+    }
+}

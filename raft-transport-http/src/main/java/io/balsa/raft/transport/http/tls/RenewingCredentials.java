@@ -1,0 +1,48 @@
+package io.balsa.raft.transport.http.tls;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Credentials that a handshake reloads once they are older than an interval, so renewal needs no thread. */
+final class RenewingCredentials implements Supplier<Credentials> {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft.transport.http.Tls");
+
+    private final CredentialSource source;
+    private final long intervalNanos;
+    private Credentials current;
+    private long loadedNanos = System.nanoTime();
+
+    RenewingCredentials(CredentialSource source, Duration interval) throws IOException {
+        this.source = source;
+        intervalNanos = interval.toNanos();
+        current = load();
+    }
+
+    @Override
+    public synchronized Credentials get() {
+        if (System.nanoTime() - loadedNanos >= intervalNanos) {
+            loadedNanos = System.nanoTime();
+            try {
+                current = load();
+            } catch (IOException e) {
+                LOG.warn("Cannot reload {}: {}; keeping the previous certificate", source.files(), e.getMessage());
+            }
+        }
+        return current;
+    }
+
+    private Credentials load() throws IOException {
+        Credentials loaded = source.load();
+        Optional<String> invalid =
+                CertificateText.outsideValidity(loaded.chain().subList(0, 1));
+        if (invalid.isPresent()) {
+            throw new IOException(invalid.get());
+        }
+        return loaded;
+    }
+}

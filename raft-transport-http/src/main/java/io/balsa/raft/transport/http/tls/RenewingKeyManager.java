@@ -1,0 +1,73 @@
+package io.balsa.raft.transport.http.tls;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows the certificate that is ours now, to everybody: also to a server that does not know its authority, for then that one
+ * can say so. The JDK's own would show none.
+ */
+final class RenewingKeyManager extends X509ExtendedKeyManager {
+
+    private static final String ALIAS = "ours";
+
+    private final Supplier<Credentials> credentials;
+
+    RenewingKeyManager(Supplier<Credentials> credentials) {
+        this.credentials = credentials;
+    }
+
+    private @Nullable String aliasFor(String... keyTypes) {
+        return Arrays.asList(keyTypes).contains(credentials.get().key().getAlgorithm()) ? ALIAS : null;
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return credentials.get().chain().toArray(X509Certificate[]::new);
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return credentials.get().key();
+    }
+
+    @Override
+    public @Nullable String chooseEngineClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return aliasFor(keyTypes);
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(
+            String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return aliasFor(keyType);
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return aliasFor(keyTypes);
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return aliasFor(keyType);
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+        return new String[] {ALIAS};
+    }
+}

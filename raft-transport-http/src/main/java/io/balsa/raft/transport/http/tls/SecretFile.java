@@ -1,0 +1,119 @@
+package io.balsa.raft.transport.http.tls;
+
+import static io.balsa.raft.transport.http.support.TransportLog.LOG;
+
+import io.balsa.raft.transport.http.credential.CredentialFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Parses a file of shared secrets: one a line, or one for each armoured block. Text that unrelated files have in common
+ * must never count as a secret. That rules out comments, armour, and single lines of a key, the first of which is often a
+ * constant header.
+ */
+final class SecretFile {
+
+    private static final int MIN_LENGTH = 32;
+
+    /** Colour codes, spaces and control characters that can precede a comment unnoticed. */
+    private static final String INVISIBLE = "(?:\\e\\[[\\d;]*m|[\\h\\p{C}])*+";
+
+    /** A random secret can begin with two slashes or a semicolon, but has no spaces. A ruler counts as a comment. */
+    private static final Pattern COMMENT =
+            Pattern.compile(INVISIBLE + "(#.*|(//|/\\*|;|--|<!--).*\\s.*|[-=*/;_~]+)", Pattern.DOTALL);
+
+    private static final Pattern BEGIN = Pattern.compile("-{4,5} ?BEGIN .*");
+    private static final Pattern END = Pattern.compile("-{4,5} ?END .*");
+    private static final Pattern PUBLIC_BLOCK = Pattern.compile("CERTIFICATE|PUBLIC|PARAMETERS");
+
+    /** What openssl writes before a block that it takes from a PKCS #12 file. */
+    private static final Pattern BLOCK_ATTRIBUTE =
+            Pattern.compile("(Bag Attributes|Key Attributes|friendlyName:|localKeyID:|subject=|issuer=).*");
+
+    /** A full line of openssl or base64, and a last line that is too short to be a secret itself. */
+    private static final Pattern WRAPPED =
+            Pattern.compile("(?!\\p{XDigit}+\n)([\\w+/]{64}|[\\w+/]{76})\n([\\w+/=]{4}){1,7}");
+
+    private SecretFile() {}
+
+    /**
+     * Returns the secrets to accept; this node proves that it knows the first.
+     *
+     * @throws IOException if the file is unreadable or malformed; the message never quotes it
+     */
+    static List<String> read(Path file) throws IOException {
+        byte[] bytes = CredentialFile.read(file);
+        List<String> lines =
+                CredentialFile.text(bytes).lines().map(String::strip).toList();
+        List<String> secrets = parse(file, lines);
+        List<String> written = lines.stream().filter(line -> !line.isEmpty()).toList();
+        if (written.size() == 1 && secrets.isEmpty()) {
+            secrets.add(checked(file + ": ", written.get(0)));
+            LOG.warn(
+                    "The only line of {} looks like a comment but is used as the shared secret; if it is one, anyone can"
+                            + " guess it. Replace it with the output of 'openssl rand -hex 32'",
+                    file);
+        }
+        if (secrets.isEmpty()) {
+            throw new IOException(file + ": no secret found");
+        }
+        return withByteOrderMarks(secrets, bytes);
+    }
+
+    private static List<String> parse(Path file, List<String> lines) throws IOException {
+        List<String> secrets = new ArrayList<>();
+        for (int next = 0; next < lines.size(); ) {
+            String line = lines.get(next++);
+            String where = file + ", line " + next + ": ";
+            if (BEGIN.matcher(line).matches()) {
+                int end = IntStream.range(next, lines.size())
+                        .filter(i -> END.matcher(lines.get(i)).matches())
+                        .findFirst()
+                        .orElseThrow(() -> new IOException(where + "this block has no END line"));
+                if (!PUBLIC_BLOCK.matcher(line).find()) {
+                    List<String> body = lines.subList(next, end).stream()
+                            .filter(part -> !part.startsWith("#") && !part.contains(": "))
+                            .toList();
+                    secrets.add(checked(where, String.join("", body)));
+                }
+                next = end + 1;
+            } else if (END.matcher(line).matches()) {
+                throw new IOException(where + "this block has no BEGIN line");
+            } else if (!line.isEmpty()
+                    && !COMMENT.matcher(line).matches()
+                    && !BLOCK_ATTRIBUTE.matcher(line).matches()) {
+                boolean wrapped = next < lines.size()
+                        && WRAPPED.matcher(line + "\n" + lines.get(next)).matches();
+                secrets.add(checked(where, wrapped ? line + lines.get(next++) : line));
+            }
+        }
+        return secrets;
+    }
+
+    private static String checked(String where, String secret) throws IOException {
+        if (secret.contains("\uFFFD")) {
+            throw new IOException(where + "the secret is not UTF-8 text; create it with 'openssl rand -hex 32'");
+        }
+        if (secret.length() < MIN_LENGTH) {
+            throw new IOException(where + "a secret needs at least " + MIN_LENGTH + " random characters");
+        }
+        return secret;
+    }
+
+    /**
+     * The first release took a UTF-8 byte order mark for a part of the secret. To connect to it, a node whose file has one
+     * proves the marked secret, and every node accepts both forms.
+     */
+    private static List<String> withByteOrderMarks(List<String> secrets, byte[] file) {
+        List<String> marked =
+                secrets.stream().map(CredentialFile.BYTE_ORDER_MARK::concat).toList();
+        List<String> all = new ArrayList<>(secrets);
+        all.addAll(new String(file, StandardCharsets.UTF_8).startsWith(marked.get(0)) ? 0 : all.size(), marked);
+        return all;
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.raft.transport.http.tls;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * Mutual TLS without an authority. Each server makes a key pair of its own, and a certificate whose serial number is the
+ * keyed hash (HMAC) of the public key under the shared secret: only who knows the secret can have made it, and TLS proves
+ * that whoever shows it has the private key. So the secret itself never goes over the wire.
+ *
+ * @param file the secrets, as {@link SecretFile} reads them: the first is ours, all are accepted
+ */
+public record SharedSecret(Path file) implements CredentialSource {
+
+    private static final String HASH = "HmacSHA256";
+
+    /** Serial numbers have at most 20 bytes and are positive. */
+    private static final int UNUSED_BITS = 256 - 159;
+
+    /** Times say nothing here, and clocks may differ. */
+    private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
+
+    @Override
+    public List<Path> files() {
+        return List.of(file);
+    }
+
+    @Override
+    public Credentials load() throws IOException {
+        List<String> secrets = SecretFile.read(file);
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            KeyPair pair = generator.generateKeyPair();
+            String name = "shared secret";
+            X509Certificate certificate = new CertificateTemplate(
+                            proof(secrets.get(0), pair.getPublic()), name, Instant.EPOCH, NEVER, pair.getPublic())
+                    .signedBy(name, pair.getPrivate());
+            return new Credentials(pair.getPrivate(), List.of(certificate), List.of(certificate), new SecretVerifier(secrets));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("this JDK cannot generate keys for a shared secret: " + e.getMessage(), e);
+        }
+    }
+
+    private static BigInteger proof(String secret, PublicKey key) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance(HASH);
+        mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), HASH));
+        return new BigInteger(1, mac.doFinal(key.getEncoded())).shiftRight(UNUSED_BITS);
+    }
+
+    /** Accepts whoever proves to know one of the secrets; where he is, and what he calls himself, does not matter. */
+    private static final class SecretVerifier implements CertificateVerifier {
+
+        private final List<String> secrets; // not in a record, which would print them
+
+        SecretVerifier(List<String> secrets) {
+            this.secrets = secrets;
+        }
+
+        @Override
+        public void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+            check(chain[0]);
+        }
+
+        @Override
+        public void verifyClient(X509Certificate[] chain, String type) throws CertificateException {
+            check(chain[0]);
+        }
+
+        private void check(X509Certificate certificate) throws CertificateException {
+            byte[] presented = certificate.getSerialNumber().toByteArray();
+            try {
+                for (String secret : secrets) {
+                    if (MessageDigest.isEqual(
+                            presented, proof(secret, certificate.getPublicKey()).toByteArray())) {
+                        return;
+                    }
+                }
+            } catch (GeneralSecurityException e) {
+                throw new CertificateException("cannot verify the shared secret proof", e);
+            }
+            throw new CertificateException("the shared secret does not match");
+        }
+    }
+}

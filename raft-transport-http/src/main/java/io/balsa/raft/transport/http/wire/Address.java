@@ -1,0 +1,74 @@
+package io.balsa.raft.transport.http.wire;
+
+import io.balsa.raft.text.Endpoint;
+import java.net.IDN;
+import java.net.InetSocketAddress;
+import java.net.URI;
+
+/**
+ * Where a server listens, or where a peer is dialled.
+ *
+ * @param host a name or a literal; an IPv6 literal in brackets
+ * @param port 0 (any, only to listen) to 65535
+ */
+public record Address(String host, int port) {
+
+    /**
+     * Parses an address to listen at.
+     *
+     * @throws IllegalArgumentException if the text is not an address
+     */
+    public static Address parse(String text) {
+        return of(Endpoint.parse(text));
+    }
+
+    /**
+     * Parses an address to dial. The result's {@link #toString} is ASCII.
+     *
+     * @throws IllegalArgumentException if a transport with these settings cannot dial it
+     */
+    public static Address ofPeer(String text, boolean tls) {
+        Endpoint written = Endpoint.parse(text);
+        if (written.isHttps() && !tls) {
+            throw new IllegalArgumentException(text + " uses https, but this server has no TLS");
+        }
+        if (written.port() == 0) {
+            throw new IllegalArgumentException("'" + text + "' cannot be used: port 0 is only for listening");
+        }
+        try {
+            Address address = of(written);
+            var unused = Endpoint.parse(address.toString()).toUri();
+            // A TLS server name has no trailing dot (RFC 6066, section 3), and the JDK's client does not remove it.
+            return tls
+                    ? new Address(address.host.replaceFirst("\\.$", ""), address.port)
+                    : address;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + text + "' cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    private static Address of(Endpoint endpoint) {
+        String host = endpoint.host();
+        return new Address(host.contains(":") ? "[" + host + "]" : IDN.toASCII(host), endpoint.port());
+    }
+
+    public Address withPort(int other) {
+        return new Address(host, other);
+    }
+
+    /** Resolves the host on every call, subject to the JVM's DNS cache. */
+    public InetSocketAddress resolved() {
+        String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+        return new InetSocketAddress(bare, port);
+    }
+
+    /** What to send a request to, with TLS or without; the path begins with a slash. */
+    public URI uri(boolean secured, String pathAndQuery) {
+        return URI.create((secured ? "https://" : "http://") + this + pathAndQuery);
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
+}

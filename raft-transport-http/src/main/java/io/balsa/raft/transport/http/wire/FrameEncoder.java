@@ -1,0 +1,158 @@
+package io.balsa.raft.transport.http.wire;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Writes frames one after the other into buffers that somebody else provides, small ones together in {@linkplain WireFrame runs}.
+ * A frame that does not fit goes on in the next buffer: so one of megabytes never needs a buffer of megabytes, and its parts are
+ * never joined first.
+ *
+ * <p>For one thread at a time.
+ */
+public final class FrameEncoder {
+
+    private static final int NONE = -1;
+
+    private final CRC32C crc = new CRC32C();
+
+    // The run that is open, and may take more frames.
+    private int runStart = NONE;
+    private FrameType runType = FrameType.KEEP_ALIVE;
+    private int runGroup;
+
+    // The frame that did not fit, a run of its own.
+    private List<ByteBuffer> parts = List.of();
+    private int part;
+    private int partOffset;
+    private final ByteBuffer header = ByteBuffer.allocate(WireFrame.HEADER_BYTES + WireFrame.LENGTH_BYTES);
+    private int remainingBytes;
+
+    /** Bytes that are still to be written of the frame that did not fit; 0 if there is none. */
+    public int remainingBytes() {
+        return remainingBytes;
+    }
+
+    /**
+     * Writes a frame, or as much of it as there is room for; the one before must be complete.
+     *
+     * @param length bytes of all parts together
+     * @return whether the frame is complete; else {@link #writeRest} goes on with it
+     */
+    public boolean write(FrameType type, int group, List<ByteBuffer> newParts, int length, ByteBuffer out) {
+        assert remainingBytes == 0 : "the frame before should be complete, but lacks " + remainingBytes + " bytes";
+        boolean joins = runStart != NONE
+                && type == runType
+                && group == runGroup
+                && out.position() - runStart + WireFrame.LENGTH_BYTES + length + WireFrame.TRAILER_BYTES
+                        <= WireFrame.MAX_RUN_BYTES;
+        if (!joins) {
+            finishRun(out);
+        }
+        int overhead = joins ? WireFrame.LENGTH_BYTES + WireFrame.TRAILER_BYTES : WireFrame.OVERHEAD_BYTES;
+        if (out.remaining() < length + overhead) {
+            finishRun(out);
+            begin(type, group, newParts, length);
+            return writeRest(out);
+        }
+        if (!joins) {
+            runStart = out.position();
+            runType = type;
+            runGroup = group;
+            putHeader(0, type, group, out); // its length comes when it is finished
+        }
+        out.putInt(length);
+        for (int i = 0; i < newParts.size(); i++) { // nothing is kept of them: see FrameQueue for what that would cost
+            ByteBuffer from = newParts.get(i);
+            copy(from, from.position(), from.remaining(), out);
+        }
+        return true;
+    }
+
+    /** Must be called before a buffer is given away, so that what was written into it can be read. */
+    public void finishRun(ByteBuffer out) {
+        if (runStart != NONE) {
+            out.putInt(runStart, out.position() - runStart - WireFrame.HEADER_BYTES);
+            crc.reset();
+            addToChecksum(runStart, out);
+            out.putInt((int) crc.getValue());
+            runStart = NONE;
+        }
+    }
+
+    private void begin(FrameType type, int group, List<ByteBuffer> newParts, int length) {
+        putHeader(WireFrame.LENGTH_BYTES + length, type, group, header.clear());
+        header.putInt(length).flip();
+        parts = newParts;
+        part = 0;
+        partOffset = 0;
+        remainingBytes = length + WireFrame.OVERHEAD_BYTES;
+        crc.reset();
+    }
+
+    /**
+     * Goes on with the frame that did not fit, as far as there is room.
+     *
+     * @return whether the frame is complete
+     */
+    public boolean writeRest(ByteBuffer out) {
+        int start = out.position();
+        boolean allParts = writeHeader(out) && writeParts(out);
+        addToChecksum(start, out);
+        boolean complete = allParts && writeTrailer(out);
+        remainingBytes -= out.position() - start;
+        if (complete) {
+            parts = List.of();
+        }
+        return complete;
+    }
+
+    /** For all that was written since {@code start}: each call costs as much as some hundred bytes. */
+    private void addToChecksum(int start, ByteBuffer out) {
+        int end = out.limit();
+        crc.update(out.flip().position(start));
+        out.limit(end);
+    }
+
+    private static void putHeader(int length, FrameType type, int group, ByteBuffer out) {
+        out.putInt(length).put(type.code()).put((byte) 0).putShort((short) 0);
+        out.putInt(group);
+    }
+
+    private boolean writeHeader(ByteBuffer out) {
+        while (header.hasRemaining() && out.hasRemaining()) {
+            out.put(header.get());
+        }
+        return !header.hasRemaining();
+    }
+
+    private boolean writeParts(ByteBuffer out) {
+        while (part < parts.size()) {
+            ByteBuffer from = parts.get(part);
+            int rest = from.remaining() - partOffset;
+            int count = Math.min(out.remaining(), rest);
+            copy(from, from.position() + partOffset, count, out);
+            if (count < rest) {
+                partOffset += count;
+                return false;
+            }
+            part++;
+            partOffset = 0;
+        }
+        return true;
+    }
+
+    private static void copy(ByteBuffer from, int index, int count, ByteBuffer out) {
+        int start = out.position();
+        out.put(start, from, index, count).position(start + count);
+    }
+
+    private boolean writeTrailer(ByteBuffer out) {
+        if (out.remaining() < WireFrame.TRAILER_BYTES) {
+            return false;
+        }
+        out.putInt((int) crc.getValue());
+        return true;
+    }
+}

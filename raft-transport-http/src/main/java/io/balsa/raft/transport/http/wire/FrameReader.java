@@ -1,0 +1,187 @@
+package io.balsa.raft.transport.http.wire;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes frames off a stream of bytes, and trusts none of them: whatever arrives, the outcome is a frame, the end, or an
+ * {@link IOException}, and no more memory is taken than the longest frame allowed.
+ *
+ * <p>For one thread.
+ */
+public final class FrameReader {
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final InputStream in;
+    private final int maxFrameBytes;
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
+    private final CRC32C crc = new CRC32C();
+
+    // The run that is being read: its checksum was right.
+    private FrameType type = FrameType.KEEP_ALIVE;
+    private int group;
+    private int runBytes; // that its frames still take
+
+    public FrameReader(InputStream in, int maxFrameBytes) {
+        this.in = in;
+        this.maxFrameBytes = maxFrameBytes;
+    }
+
+    /**
+     * The next frame; null if the stream has ended between two runs. Blocks until there is one.
+     *
+     * @throws FrameException if there is something else
+     * @throws IOException if the connection has failed
+     */
+    @Nullable
+    public WireFrame next() throws IOException {
+        if (runBytes > 0) {
+            return take();
+        }
+        return fill(WireFrame.HEADER_BYTES) ? beginRun() : null;
+    }
+
+    /**
+     * The next frame, if all of its run is here already; else null.
+     *
+     * @throws FrameException if there is something else
+     */
+    @Nullable
+    public WireFrame nextBuffered() throws IOException {
+        if (runBytes > 0) {
+            return take();
+        }
+        int available = buffer.remaining() - WireFrame.HEADER_BYTES - WireFrame.TRAILER_BYTES;
+        return available >= 0 && buffer.getInt(buffer.position()) <= available ? beginRun() : null;
+    }
+
+    /** Returns the first frame of the run whose header is in the buffer. */
+    private WireFrame beginRun() throws IOException {
+        int length = buffer.getInt(buffer.position());
+        int limit = Math.max(WireFrame.LENGTH_BYTES + maxFrameBytes, WireFrame.MAX_RUN_BYTES);
+        if (length < 0 || length > limit) {
+            throw new FrameException("a run of frames announces " + Integer.toUnsignedString(length)
+                    + " bytes, but at most " + limit + " are allowed");
+        }
+        int bytes = WireFrame.HEADER_BYTES + length + WireFrame.TRAILER_BYTES;
+        crc.reset();
+        if (bytes > BUFFER_BYTES) {
+            crc.update(buffer.array(), buffer.position(), WireFrame.HEADER_BYTES);
+            readHeader();
+            return readLarge(length);
+        }
+        fill(bytes);
+        crc.update(buffer.array(), buffer.position(), bytes - WireFrame.TRAILER_BYTES);
+        check(buffer.getInt(buffer.position() + bytes - WireFrame.TRAILER_BYTES));
+        readHeader();
+        runBytes = length;
+        return take();
+    }
+
+    private void readHeader() throws FrameException {
+        buffer.getInt(); // its length
+        FrameType known = FrameType.ofCode(buffer.get());
+        byte flags = buffer.get();
+        short reserved = buffer.getShort();
+        group = buffer.getInt();
+        if (known == null) {
+            throw new FrameException("unknown frame type");
+        }
+        if (flags != 0 || reserved != 0) {
+            throw new FrameException("unknown frame flags");
+        }
+        type = known;
+    }
+
+    private void check(int checksum) throws FrameException {
+        if (checksum != (int) crc.getValue()) {
+            throw new FrameException("corrupt frame: checksum mismatch");
+        }
+    }
+
+    /** The next frame of a run that is in the buffer. */
+    private WireFrame take() throws FrameException {
+        int length = runBytes < WireFrame.LENGTH_BYTES ? -1 : buffer.getInt();
+        runBytes -= WireFrame.LENGTH_BYTES + length;
+        if (length < 0 || runBytes < 0 || length > maxFrameBytes) {
+            throw new FrameException(
+                    "a frame does not fit into its run, or is longer than " + maxFrameBytes + " bytes");
+        }
+        int start = buffer.position();
+        int end = start + length;
+        byte[] payload = Arrays.copyOfRange(buffer.array(), start, end); // unlike others it need not be zeroed first
+        buffer.position(runBytes == 0 ? end + WireFrame.TRAILER_BYTES : end);
+        return new WireFrame(type, group, payload);
+    }
+
+    /** The one frame of a run that is longer than the buffer. */
+    private WireFrame readLarge(int runLength) throws IOException {
+        if (!fill(WireFrame.LENGTH_BYTES)) {
+            throw truncated();
+        }
+        crc.update(buffer.array(), buffer.position(), WireFrame.LENGTH_BYTES);
+        if (buffer.getInt() != runLength - WireFrame.LENGTH_BYTES) {
+            throw new FrameException("a run of " + runLength + " bytes should be one frame");
+        }
+        byte[] payload = new byte[runLength - WireFrame.LENGTH_BYTES];
+        readInto(payload);
+        crc.update(payload);
+        if (!fill(WireFrame.TRAILER_BYTES)) {
+            throw truncated();
+        }
+        check(buffer.getInt());
+        return new WireFrame(type, group, payload);
+    }
+
+    private void readInto(byte[] payload) throws IOException {
+        int done = Math.min(payload.length, buffer.remaining());
+        buffer.get(payload, 0, done);
+        // What a large frame lacks goes straight to its place, not through the buffer.
+        while (payload.length - done >= BUFFER_BYTES) {
+            int count = in.read(payload, done, payload.length - done);
+            if (count < 0) {
+                throw truncated();
+            }
+            done += count;
+        }
+        int rest = payload.length - done;
+        if (rest > 0) {
+            if (!fill(rest)) {
+                throw truncated();
+            }
+            buffer.get(payload, done, rest);
+        }
+    }
+
+    /** Whether there are so many bytes in the buffer now; false if the stream has ended before the first of them. */
+    private boolean fill(int wanted) throws IOException {
+        if (buffer.remaining() >= wanted) {
+            return true;
+        }
+        buffer.compact();
+        try {
+            while (buffer.position() < wanted) {
+                int count = in.read(buffer.array(), buffer.position(), buffer.remaining());
+                if (count < 0) {
+                    if (buffer.position() == 0) {
+                        return false;
+                    }
+                    throw truncated();
+                }
+                buffer.position(buffer.position() + count);
+            }
+            return true;
+        } finally {
+            buffer.flip();
+        }
+    }
+
+    private static FrameException truncated() {
+        return new FrameException("the stream ended within a frame");
+    }
+}

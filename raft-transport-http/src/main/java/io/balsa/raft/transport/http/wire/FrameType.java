@@ -1,0 +1,48 @@
+package io.balsa.raft.transport.http.wire;
+
+import io.balsa.raft.transport.Lane;
+import org.jspecify.annotations.Nullable;
+
+/** What a frame on the wire is: a frame of a lane, or one of ours that keeps the stream alive. */
+public enum FrameType {
+    URGENT(1),
+    ENTRIES(2),
+    BULK(3),
+    /** A {@link KeepAlive}. */
+    KEEP_ALIVE(4);
+
+    private static final FrameType[] ALL = values();
+
+    private final byte code;
+
+    FrameType(int code) {
+        this.code = (byte) code;
+    }
+
+    byte code() {
+        return code;
+    }
+
+    /** The type with this code, or null. */
+    static @Nullable FrameType ofCode(byte code) {
+        for (FrameType type : ALL) {
+            if (type.code == code) {
+                return type;
+            }
+        }
+        return null;
+    }
+
+    public static FrameType of(Lane lane) {
+        return switch (lane) {
+            case HEARTBEAT, URGENT -> URGENT;
+            case ENTRIES -> ENTRIES;
+            case BULK -> BULK;
+        };
+    }
+
+    /** Whether a stream of this kind may carry it. */
+    public boolean fits(StreamKind kind) {
+        return this == KEEP_ALIVE || (this == BULK) == (kind == StreamKind.BULK);
+    }
+}

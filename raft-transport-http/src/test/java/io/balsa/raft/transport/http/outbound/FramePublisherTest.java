@@ -1,0 +1,249 @@
+package io.balsa.raft.transport.http.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.http.Frames;
+import io.balsa.raft.transport.http.wire.FrameReader;
+import io.balsa.raft.transport.http.wire.WireFrame;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Flow;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("The body of a stream")
+class FramePublisherTest {
+
+    /** Asks for nothing by itself. */
+    private static final class Client implements Flow.Subscriber<ByteBuffer> {
+        private final List<ByteBuffer> buffers = new ArrayList<>();
+        private final List<Throwable> errors = new ArrayList<>();
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {}
+
+        @Override
+        public void onNext(ByteBuffer buffer) {
+            buffers.add(buffer);
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            errors.add(error);
+        }
+
+        @Override
+        public void onComplete() {}
+
+        /** What came, as numbers; frames of our own do not count. */
+        List<Integer> numbers() throws IOException {
+            ByteArrayOutputStream wire = new ByteArrayOutputStream();
+            for (ByteBuffer buffer : buffers) {
+                byte[] bytes = new byte[buffer.remaining()];
+                buffer.duplicate().get(bytes);
+                wire.write(bytes);
+            }
+            FrameReader reader = new FrameReader(new ByteArrayInputStream(wire.toByteArray()), 1 << 20);
+            List<Integer> numbers = new ArrayList<>();
+            for (WireFrame next = reader.next(); next != null; next = reader.next()) {
+                numbers.add(ByteBuffer.wrap(next.payload()).getInt());
+            }
+            return numbers;
+        }
+    }
+
+    private final FrameQueue queue = new FrameQueue(Map.of(Lane.URGENT, 1 << 20, Lane.ENTRIES, 4 << 20));
+    private final Queue<Runnable> executorTasks = new ArrayDeque<>();
+    private final List<String> events = new ArrayList<>();
+    private final Client client = new Client();
+    private final FramePublisher publisher = publisher(false);
+
+    private FramePublisher publisher(boolean encrypted) {
+        SendBuffers buffers = new SendBuffers(encrypted);
+        return new FramePublisher(queue, buffers, new LinkCounters(), executorTasks::add, new FramePublisher.Listener() {
+            @Override
+            public void onOpen() {
+                events.add("open");
+            }
+
+            @Override
+            public void onClosed() {
+                events.add("closed");
+            }
+        });
+    }
+
+    @BeforeEach
+    void subscribe() {
+        publisher.subscribe(client);
+    }
+
+    @Test
+    @DisplayName("lets urgent frames overtake all that waits")
+    void urgentFramesOvertake() throws IOException {
+        queue.offer(Frames.numbered(Lane.ENTRIES, 1));
+        queue.offer(Frames.numbered(Lane.ENTRIES, 2));
+        queue.offer(Frames.numbered(Lane.URGENT, 3));
+
+        publisher.request(1);
+
+        assertThat(client.buffers).hasSize(1);
+        assertThat(client.numbers()).containsExactly(3, 1, 2);
+    }
+
+    @Test
+    @DisplayName("sends nothing unasked, and what waits when asked")
+    void waitsForDemand() throws IOException {
+        queue.offer(Frames.numbered(Lane.ENTRIES, 1));
+        publisher.flush();
+        assertThat(client.buffers).isEmpty();
+
+        publisher.request(1);
+
+        assertThat(client.numbers()).containsExactly(1);
+    }
+
+    @Test
+    @DisplayName("sends on the thread that flushes if there is little, once there is demand")
+    void flushesOnTheCallingThread() throws IOException {
+        publisher.request(1);
+        queue.offer(Frames.numbered(Lane.ENTRIES, 1));
+
+        publisher.flush();
+
+        assertThat(client.numbers()).containsExactly(1);
+        assertThat(executorTasks).isEmpty();
+    }
+
+    @Test
+    @DisplayName("sends two buffers of at most 64 KiB, and leaves it to another thread to send more")
+    void leavesALargeBacklogToTheExecutor() throws IOException {
+        publisher.request(100);
+        queue.offer(Frames.sized(Lane.ENTRIES, 1, 1 << 20));
+        queue.offer(Frames.sized(Lane.ENTRIES, 2, 100));
+
+        publisher.flush();
+        assertThat(client.buffers).hasSize(2);
+        executorTasks.remove().run();
+
+        assertThat(client.numbers()).containsExactly(1, 2);
+        assertThat(client.buffers).allMatch(buffer -> buffer.remaining() <= SendBuffers.MAX_BYTES);
+    }
+
+    @Test
+    @DisplayName("ends, when it is to be replaced, after the frame that is under way; what waits is for the next one")
+    void finishesTheCurrentFrame() throws IOException {
+        publisher.request(1);
+        queue.offer(Frames.sized(Lane.ENTRIES, 1, 2 * SendBuffers.MAX_BYTES));
+        queue.offer(Frames.numbered(Lane.ENTRIES, 2));
+        publisher.flush();
+
+        publisher.finish();
+        publisher.request(100);
+
+        assertThat(client.numbers()).containsExactly(1);
+        assertThat(queue.bytes()).isEqualTo(4 + WireFrame.OVERHEAD_BYTES);
+    }
+
+    @Test
+    @DisplayName("is sent from two buffers in turns, while the client sends them as it should")
+    void reusesBuffers() {
+        assertThat(buffersOfTen(publisher)).isEqualTo(2);
+    }
+
+    @Test
+    @DisplayName(
+            "is never sent from the same buffer again with TLS, which looks at it once more after it has taken all")
+    void reusesNoBufferWithTls() {
+        FramePublisher encrypted = publisher(true);
+        encrypted.subscribe(client);
+
+        assertThat(buffersOfTen(encrypted)).isEqualTo(10);
+    }
+
+    /** In how many buffers ten frames came, each of which was taken before the next was sent. */
+    private int buffersOfTen(FramePublisher sending) {
+        for (int i = 0; i < 10; i++) {
+            queue.offer(Frames.numbered(Lane.ENTRIES, i));
+            sending.request(1);
+            ByteBuffer newest = client.buffers.get(i);
+            newest.position(newest.limit());
+        }
+        Set<ByteBuffer> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+        distinct.addAll(client.buffers);
+        return distinct.size();
+    }
+
+    @Test
+    @DisplayName("leaves alone what the client has not sent yet, however much it asks for")
+    void leavesUnsentBuffersAlone() throws IOException {
+        for (int i = 0; i < 10; i++) {
+            queue.offer(Frames.numbered(Lane.ENTRIES, i));
+            publisher.request(1);
+        }
+
+        assertThat(client.numbers()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+    }
+
+    @Test
+    @DisplayName("never writes on a thread that is interrupted, for that would close the connection")
+    void neverWritesOnAnInterruptedThread() throws IOException {
+        publisher.request(1);
+        queue.offer(Frames.numbered(Lane.ENTRIES, 1));
+
+        Thread.currentThread().interrupt();
+        publisher.flush();
+        assertThat(Thread.interrupted()).isTrue();
+
+        assertThat(client.buffers).isEmpty();
+        executorTasks.remove().run();
+        assertThat(client.numbers()).containsExactly(1);
+    }
+
+    @Test
+    @DisplayName("sends the newest keep-alive first, and only that")
+    void sendsTheNewestKeepAliveFirst() throws IOException {
+        queue.offer(Frames.numbered(Lane.URGENT, 1));
+        publisher.keepAlive(ByteBuffer.allocate(8).putInt(0, 8));
+        publisher.keepAlive(ByteBuffer.allocate(8).putInt(0, 9));
+
+        publisher.request(1);
+
+        assertThat(client.numbers()).containsExactly(9, 1);
+    }
+
+    @Test
+    @DisplayName("exists once: whoever subscribes second is turned away")
+    void refusesASecondSubscriber() {
+        Client second = new Client();
+
+        publisher.subscribe(second);
+
+        assertThat(second.errors).singleElement().isInstanceOf(IllegalStateException.class);
+        assertThat(events).containsExactly("open");
+    }
+
+    @Test
+    @DisplayName("ends when the client cancels")
+    void endsWhenCancelled() {
+        publisher.request(1);
+        publisher.cancel();
+        queue.offer(Frames.numbered(Lane.ENTRIES, 1));
+        publisher.flush();
+
+        assertThat(client.buffers).isEmpty();
+        assertThat(events).containsExactly("open", "closed");
+    }
+}

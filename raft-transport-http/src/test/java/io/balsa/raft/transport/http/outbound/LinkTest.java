@@ -1,0 +1,291 @@
+package io.balsa.raft.transport.http.outbound;
+
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.transport.http.Frames;
+import io.balsa.raft.transport.http.LinkStatus;
+import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.transport.http.Server;
+import io.balsa.raft.transport.http.SilentPeer;
+import io.balsa.raft.transport.http.wire.WireFrame;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@DisplayName("A link")
+@Timeout(60)
+class LinkTest {
+
+    private static final NodeId TWO = NodeId.of(2);
+
+    private final Server one = Server.start(1);
+
+    @AfterEach
+    void close() {
+        one.close();
+    }
+
+    @Test
+    @DisplayName("comes back when its peer has restarted on the same port")
+    void reconnectsAfterARestart() {
+        Server two = Server.start(2);
+        Server.connect(one, two);
+        awaitDelivery(one, two, 1);
+        String address = two.transport.address();
+
+        two.close();
+        await().until(() -> one.recorder.unreachable().contains(TWO));
+
+        try (Server again = Server.start(2, address, settings -> settings)) {
+            again.setPeers(one.member());
+            awaitDelivery(one, again, 2);
+            awaitDelivery(again, one, 3);
+            assertThat(one.link().connections()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @DisplayName("follows its peer to a new address")
+    void followsAChangedAddress() {
+        Server two = Server.start(2);
+        Server.connect(one, two);
+        awaitDelivery(one, two, 1);
+
+        two.close();
+        try (Server moved = Server.start(2)) {
+            one.setPeers(moved.member());
+
+            awaitDelivery(one, moved, 2);
+            assertThat(one.link().address()).isEqualTo(moved.transport.address());
+        }
+    }
+
+    @Test
+    @DisplayName("stays as it is when its peer's address changes, until it is dialled again")
+    void keepsAnOpenStreamWhenTheAddressChanges() {
+        try (Server two = Server.start(2)) {
+            Server.connect(one, two);
+            awaitDelivery(one, two, 1);
+
+            one.setPeers(Member.of(2, Server.closedAddress()));
+            awaitDelivery(one, two, 2);
+
+            assertThat(one.link().connections()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @DisplayName("stays up when nothing is sent, also if the peer does not know us, and we are heard by nobody else")
+    void staysUpWhenIdle() {
+        try (Server two = Server.start(2)) {
+            one.setPeers(two.member());
+            awaitDelivery(one, two, 1);
+
+            await().during(Server.SILENCE.multipliedBy(6))
+                    .atMost(Duration.ofSeconds(20))
+                    .until(() -> one.link().connected() && one.link().connections() == 1);
+
+            assertThat(one.recorder.unreachable()).isEmpty();
+            assertThat(two.recorder.frames()).allMatch(frame -> frame.from().equals(one.id));
+        }
+    }
+
+    @Test
+    @DisplayName("to a peer that hangs from the start blocks nobody, and the peer is reported as unreachable")
+    void doesNotBlockIfThePeerHangs() throws IOException {
+        try (SilentPeer silent = SilentPeer.fromTheStart();
+                Server impatient =
+                        Server.start(3, settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
+            impatient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
+
+            for (int i = 0; i < 100; i++) {
+                impatient.send(TWO, large);
+            }
+
+            await().until(() -> impatient.recorder.unreachable().size() >= 2);
+            assertThat(impatient.link().dropped().total()).isPositive();
+        }
+    }
+
+    @Test
+    @DisplayName("to a peer that reads nothing blocks nobody, drops what is too much, and is dialled again")
+    void detectsAHalfOpenPeer() throws IOException {
+        try (SilentPeer silent = SilentPeer.afterHello(2)) {
+            one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            await().until(() -> silent.streams() == 1);
+            Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
+
+            for (int i = 0; i < 100; i++) {
+                one.send(TWO, large);
+            }
+
+            assertThat(one.link().dropped().queueFull()).isGreaterThan(50);
+            await().until(() -> one.recorder.unreachable().contains(TWO));
+            assertThat(one.link().dropped().linkLost()).isPositive();
+            await().until(() -> silent.connections() >= 2);
+        }
+    }
+
+    @Test
+    @DisplayName("counts what it drops because a queue is full, for each lane")
+    void countsQueueOverflows() throws IOException {
+        try (SilentPeer silent = SilentPeer.fromTheStart();
+                Server small = Server.start(3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
+            small.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            int fits = 1024 - WireFrame.OVERHEAD_BYTES;
+
+            for (int i = 0; i < 5; i++) {
+                small.send(TWO, Frames.sized(Lane.URGENT, 1, fits));
+                small.send(TWO, Frames.sized(Lane.BULK, 1, fits));
+            }
+
+            assertThat(small.link().dropped().queueFull()).isEqualTo(4 + 3);
+        }
+    }
+
+    @Test
+    @DisplayName("drops a frame that is longer than a frame may be, and goes on")
+    void dropsAnOversizedFrame() {
+        try (Server two = Server.start(2)) {
+            Server.connect(one, two);
+            awaitDelivery(one, two, 1);
+
+            one.send(TWO, Frames.sized(Lane.ENTRIES, 2, Frame.MAX_BYTES + 1));
+            awaitDelivery(one, two, 3);
+
+            assertThat(one.link().dropped().tooLarge()).isEqualTo(1);
+            assertThat(two.hasReceived(2)).isFalse();
+        }
+    }
+
+    @Test
+    @DisplayName("opens a stream of its own for snapshots with the first of them, and again after it was lost")
+    void opensTheBulkStreamWhenNeeded() {
+        Server two = Server.start(2);
+        Server.connect(one, two);
+        awaitDelivery(one, two, 1);
+
+        one.send(TWO, Frames.sized(Lane.BULK, 2, 1 << 20));
+        await().until(() -> two.hasReceived(2));
+
+        String address = two.transport.address();
+        two.close();
+        try (Server again = Server.start(2, address, settings -> settings)) {
+            await().untilAsserted(() -> {
+                one.send(TWO, Frames.sized(Lane.BULK, 3, 1 << 20));
+                assertThat(again.hasReceived(3)).isTrue();
+            });
+        }
+    }
+
+    @Test
+    @DisplayName("survives a sender that is interrupted")
+    void survivesAnInterruptedSender() throws InterruptedException {
+        try (Server two = Server.start(2)) {
+            Server.connect(one, two);
+            awaitDelivery(one, two, 1);
+
+            Thread interrupted = new Thread(() -> {
+                Thread.currentThread().interrupt();
+                one.send(two, 2);
+            });
+            interrupted.start();
+            interrupted.join();
+
+            await().until(() -> two.hasReceived(2));
+            assertThat(one.link().connections()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @DisplayName("counts what goes over it")
+    void countsTraffic() {
+        try (Server two = Server.start(2)) {
+            Server.connect(one, two);
+
+            awaitDelivery(one, two, 1);
+
+            await().until(() ->
+                    two.link().received().frames() == one.link().sent().frames());
+            assertThat(one.link().sent().bytes()).isGreaterThanOrEqualTo(4 + WireFrame.OVERHEAD_BYTES);
+            assertThat(two.link().received().bytes()).isGreaterThanOrEqualTo(4 + WireFrame.OVERHEAD_BYTES);
+        }
+    }
+
+    @Test
+    @DisplayName("tells what it is at: its state, what waits, and how long a round trip takes")
+    void reportsItsStatus() throws IOException {
+        try (Server two = Server.start(2);
+                SilentPeer silent = SilentPeer.fromTheStart();
+                Server slow = Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
+            Server.connect(one, two);
+            awaitDelivery(one, two, 1);
+
+            await().until(() -> one.link().roundTrip().isPresent());
+            assertThat(one.link().roundTrip().get()).isPositive().isLessThan(Duration.ofSeconds(1));
+            assertThat(one.link().state()).isEqualTo(LinkStatus.State.CONNECTED);
+            await().until(() -> one.link().queuedBytes() == 0);
+
+            slow.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            slow.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
+
+            assertThat(slow.link().state()).isEqualTo(LinkStatus.State.CONNECTING);
+            assertThat(slow.link().queuedBytes()).isEqualTo(1000 + WireFrame.OVERHEAD_BYTES);
+            assertThat(slow.link().roundTrip()).isEmpty();
+            await().until(() -> slow.link().state() == LinkStatus.State.DISCONNECTED);
+        }
+    }
+
+    @Test
+    @DisplayName("to a peer that reads nothing takes no more memory than its queue may have, and a little")
+    void boundsItsMemory() throws IOException {
+        int bound = 4 << 20;
+        try (SilentPeer silent = SilentPeer.afterHello(2);
+                Server patient = Server.start(3, settings ->
+                                settings.maxQueueBytes(Lane.ENTRIES, bound).silenceTimeout(Duration.ofMinutes(1)))) {
+            patient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            await().until(() -> silent.streams() == 1);
+            patient.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
+            long before = usedAfterCollection();
+
+            for (int i = 0; i < 2000; i++) {
+                patient.send(TWO, Frames.sized(Lane.ENTRIES, i, 64 << 10));
+            }
+
+            assertThat(patient.link().dropped().queueFull()).isPositive();
+            assertThat(usedAfterCollection() - before).isLessThan(bound + (1 << 20));
+        }
+    }
+
+    private static long usedAfterCollection() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+
+    @Test
+    @DisplayName("to an address that is none is no reason to fail, but said")
+    void ignoresAnInvalidAddress() {
+        try (LogCapture log = new LogCapture();
+                Server two = Server.start(2)) {
+            one.setPeers(two.member(), Member.of(3, "nowhere"));
+
+            awaitDelivery(one, two, 1);
+
+            assertThat(log.linesWith("cannot send to n3: 'nowhere' is not an address"))
+                    .hasSize(1);
+        }
+    }
+
+    
+}

@@ -1,0 +1,219 @@
+package io.balsa.raft.transport.http.tls;
+
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
+import static io.balsa.raft.transport.http.TestAuthority.load;
+import static io.balsa.raft.transport.http.tls.CertificateTemplate.der;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.transport.http.Server;
+import io.balsa.raft.transport.http.TestAuthority;
+import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@DisplayName("Files of certificates")
+class CredentialsTest {
+
+    @TempDir
+    private Path directory;
+
+    private TestAuthority authority;
+    private TestAuthority.Issued issued;
+
+    @BeforeEach
+    void issue() throws GeneralSecurityException, IOException {
+        authority = new TestAuthority("authority", directory);
+        issued = authority.issue(1);
+    }
+
+    @Test
+    @DisplayName("may have words around what is meant, and other things than that")
+    void mayContainOtherText() throws IOException {
+        Path all = directory.resolve("all.pem");
+        Files.writeString(
+                all,
+                "subject=CN = test\n" + Files.readString(issued.certificateFile()) + "\n"
+                        + Files.readString(issued.keyFile()));
+
+        assertThatCode(() -> load(Tls.pem(all, all, authority.file()))).doesNotThrowAnyException();
+    }
+
+    @Test
+    @DisplayName("that are not there are named")
+    void mustExist() {
+        assertRefused(directory.resolve("none"), issued.keyFile(), "none");
+    }
+
+    @Test
+    @DisplayName("without a certificate, or without a key, are refused")
+    void needACertificateAndAKey() {
+        assertRefused(issued.keyFile(), issued.keyFile(), "no certificate found");
+        assertRefused(issued.certificateFile(), issued.certificateFile(), "no private key found");
+    }
+
+    @Test
+    @DisplayName("with a key in another form are refused with the command that converts it")
+    void needASupportedKeyFormat() throws IOException {
+        Path key = directory.resolve("ec.key");
+        TestAuthority.writePem(key, "EC PRIVATE KEY", new byte[] {1, 2, 3});
+
+        assertRefused(issued.certificateFile(), key, "convert it with 'openssl pkcs8 -topk8 -nocrypt'");
+    }
+
+    @Test
+    @DisplayName("that are damaged are refused")
+    void mustNotBeCorrupt() throws IOException {
+        Path corrupt = directory.resolve("damaged");
+        TestAuthority.writePem(corrupt, "PRIVATE KEY", new byte[] {1, 2, 3});
+        assertRefused(issued.certificateFile(), corrupt, "not an EC, RSA or EdDSA key");
+
+        TestAuthority.writePem(corrupt, "CERTIFICATE", new byte[] {1, 2, 3});
+        assertRefused(corrupt, issued.keyFile(), "malformed certificate");
+    }
+
+    @Test
+    @DisplayName("must belong to one another")
+    void needAMatchingKey() throws GeneralSecurityException, IOException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(2048);
+        KeyPair rsa = generator.generateKeyPair();
+        Path key = directory.resolve("rsa.key");
+        TestAuthority.writePem(key, "PRIVATE KEY", rsa.getPrivate().getEncoded());
+
+        String reason = "the private key does not match the certificate of CN=test/1";
+        assertRefused(issued.certificateFile(), key, reason);
+        assertRefused(issued.certificateFile(), authority.issue(2).keyFile(), reason);
+    }
+
+    @Test
+    @DisplayName("of the PKCS #12 kind need their password, a key and an authority")
+    void readsKeyStores() throws GeneralSecurityException, IOException {
+        Path store = authority.keyStore(issued, "right");
+
+        assertThatThrownBy(() -> load(Tls.pkcs12(store, "wrong")))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("password");
+        assertThatThrownBy(() -> load(Tls.pkcs12(directory.resolve("none"), "right")))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("none");
+        assertThatCode(() -> load(Tls.pkcs12(store, "right"))).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @DisplayName("may have a byte order mark, CRLF and indentation")
+    void mayComeFromWindows(String charset) throws IOException {
+        for (Path file : List.of(issued.certificateFile(), issued.keyFile(), authority.file())) {
+            Files.writeString(
+                    file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n  "), Charset.forName(charset));
+        }
+
+        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
+    }
+
+    @Test
+    @DisplayName("may be in DER")
+    void mayBeBinary() throws GeneralSecurityException, IOException {
+        Files.write(issued.certificateFile(), issued.certificate().getEncoded());
+        Files.write(issued.keyFile(), issued.keys().getPrivate().getEncoded());
+
+        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
+    }
+
+    @Test
+    @DisplayName("may hold a PKCS #1 key")
+    void readsPkcs1() throws GeneralSecurityException, IOException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(1024);
+        TestAuthority.Issued rsa = authority.issue("raft://test/1", Duration.ofDays(90), generator.generateKeyPair());
+        byte[] pkcs8 = rsa.keys().getPrivate().getEncoded();
+        int wrapperBytes = 26;
+        TestAuthority.writePem(rsa.keyFile(), "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, wrapperBytes, pkcs8.length));
+
+        assertThat(load(authority.tls(rsa)).own()).contains(rsa.certificate());
+    }
+
+    @Test
+    @DisplayName("may hold a SEC 1 key, but not a truncated one")
+    void readsSec1() throws IOException {
+        byte[] scalar = HexFormat.of()
+                .parseHex("%064x".formatted(((ECPrivateKey) issued.keys().getPrivate()).getS()));
+        byte[] p256 = HexFormat.of().parseHex("06082a8648ce3d030107");
+        byte[] key = der(0x30, der(0x02, new byte[] {1}), der(0x04, scalar), der(0xa0, p256));
+        TestAuthority.writePem(issued.keyFile(), "EC PRIVATE KEY", key);
+
+        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
+        for (int length = 0; length < key.length; length++) {
+            assertThat(PrivateKeys.decode(Arrays.copyOf(key, length))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Ed25519, 127.0.0.1", "EC, localhost.", "EC, HTTPS://LocalHost"})
+    @DisplayName("connect nodes with any kind of key and spelling of the host")
+    void connect(String algorithm, String host) throws GeneralSecurityException, IOException {
+        KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        Tls tls = authority.tls(authority.issue("raft://test/2", Duration.ofDays(90), keys));
+
+        try (Server one = Server.start(1, settings -> settings.tls(authority.tls(issued)));
+                Server two = Server.start(2, settings -> settings.tls(tls))) {
+            one.setPeers(Member.of(2, host + ":" + two.transport.port()));
+            two.setPeers(one.member());
+
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100, 1, replace the certificate soon: CN=mid",
+        "1, 100, replace the certificate soon: CN=root",
+        "100, -1, certificate (CN=mid) expired on"
+    })
+    @DisplayName("are watched for expiry along the chain, in whatever order it is written")
+    void watchesTheChain(int rootDays, int midDays, String warning) throws GeneralSecurityException, IOException {
+        TestAuthority root = new TestAuthority("root", directory, Optional.empty(), Duration.ofDays(rootDays));
+        TestAuthority mid = new TestAuthority("mid", directory, Optional.of(root), Duration.ofDays(midDays));
+        TestAuthority.Issued leaf = mid.issue(1);
+        Files.writeString(
+                leaf.certificateFile(), Files.readString(mid.file()) + Files.readString(leaf.certificateFile()));
+        CertificateMonitor monitor = new CertificateMonitor(NodeId.of(1), load(root.tls(leaf)));
+
+        try (LogCapture log = new LogCapture()) {
+            monitor.check();
+            monitor.check();
+
+            assertThat(log.linesWith("certificate")).singleElement().asString().contains(warning);
+        }
+    }
+
+    private void assertRefused(Path certificates, Path key, String reason) {
+        assertThatThrownBy(() -> load(Tls.pem(certificates, key, authority.file())))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(reason);
+    }
+}

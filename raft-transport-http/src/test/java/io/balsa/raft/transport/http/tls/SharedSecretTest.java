@@ -1,0 +1,116 @@
+package io.balsa.raft.transport.http.tls;
+
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.transport.TransportException;
+import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.transport.http.Server;
+import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@DisplayName("A server that knows a shared secret")
+@Timeout(60)
+class SharedSecretTest {
+
+    private static final String SECRET = "5f1d6f0c4b0f4dd5a3a8c2a9a6a1d1f0";
+    private static final String OTHER = "e07c3f6d4b5e4f1c9d2b7a8f6e5d4c3b";
+
+    private final LogCapture log = new LogCapture();
+
+    @TempDir
+    private Path directory;
+
+    private Server one;
+
+    @BeforeEach
+    void start() throws IOException {
+        one = server(1, Optional.of(SECRET));
+    }
+
+    @AfterEach
+    void close() {
+        one.close();
+        log.close();
+    }
+
+    @Test
+    @DisplayName("talks to others that know it, encrypted")
+    void connectsWithTheSameSecret() throws IOException {
+        try (Server two = server(2, Optional.of(SECRET + "\n"))) {
+            Server.connect(one, two);
+
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
+        }
+    }
+
+    @Test
+    @DisplayName("turns away who knows another")
+    void rejectsAnotherSecret() throws IOException {
+        try (Server two = server(2, Optional.of(OTHER))) {
+            Server.connect(one, two);
+
+            await().until(() -> two.recorder.unreachable().size() >= 2);
+            assertThat(log.linesWith("n2: cannot send to n1"))
+                    .anyMatch(line -> line.contains("the shared secret does not match"));
+            assertThat(log.linesWith("n1: cannot send to n2"))
+                    .anyMatch(line -> line.contains("the shared secret does not match"));
+            assertThat(two.recorder.frames()).isEmpty();
+        }
+    }
+
+    @Test
+    @DisplayName("turns away who knows none")
+    void rejectsAPeerWithoutASecret() throws IOException {
+        try (Server two = server(2, Optional.empty())) {
+            Server.connect(one, two);
+
+            await().until(() -> !log.linesWith("n2: cannot send to n1").isEmpty()
+                    && !log.linesWith("n1: cannot send to n2").isEmpty());
+            assertThat(log.linesWith("n2: cannot send to n1")).anyMatch(line -> line.contains("it may require TLS"));
+            assertThat(two.recorder.frames()).isEmpty();
+        }
+    }
+
+    @Test
+    @DisplayName("accepts a second one, so that it can be replaced")
+    void acceptsASecondSecret() throws IOException {
+        try (Server two = server(2, Optional.of(OTHER + "\n" + SECRET));
+                Server three = server(3, Optional.of(SECRET + "\n" + OTHER))) {
+            Server.connect(two, three);
+
+            awaitDelivery(two, three, 1);
+            awaitDelivery(three, two, 2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', no secret found", "too-short, a secret needs at least 32 random characters"})
+    @DisplayName("does not start with a bad one")
+    void refusesAnInvalidFile(String content, String reason) {
+        assertThatThrownBy(() -> server(2, Optional.of(content)))
+                .isInstanceOf(TransportException.class)
+                .hasMessageStartingWith("Cannot use TLS: ")
+                .hasMessageContaining(reason);
+    }
+
+    private Server server(long id, Optional<String> secret) throws IOException {
+        Path file = directory.resolve("secret-" + id);
+        Files.writeString(file, secret.orElse(""));
+        return Server.start(id, settings -> secret.isPresent() ? settings.tls(Tls.sharedSecret(file)) : settings);
+    }
+}

@@ -1,0 +1,222 @@
+package io.balsa.raft.transport.http.tls;
+
+import static io.balsa.raft.transport.http.Server.awaitDelivery;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.transport.http.RawPeer;
+import io.balsa.raft.transport.http.Server;
+import io.balsa.raft.transport.http.TestAuthority;
+import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Node 1 has all that it needs; node 2 is the one that is tested. What is asserted is what operators of both read. */
+@DisplayName("With TLS, a server")
+@Timeout(60)
+class TlsTest {
+
+    private static final String NOT_ACCEPTED = "rejecting this node's certificate";
+
+    private final LogCapture log = new LogCapture();
+
+    @TempDir
+    private Path directory;
+
+    private TestAuthority authority;
+    private Server one;
+
+    @BeforeEach
+    void startOne() throws GeneralSecurityException, IOException {
+        authority = new TestAuthority("authority", directory);
+        one = server(1, Optional.of(authority.tls(authority.issue(1))));
+    }
+
+    @AfterEach
+    void close() {
+        one.close();
+        log.close();
+    }
+
+    @Test
+    @DisplayName("that has its certificate is let in, and lets others in")
+    void connectsWithAValidCertificate() throws Exception {
+        try (Server two = server(2, Optional.of(authority.tls(authority.issue(2))))) {
+            Server.connect(one, two);
+
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
+            assertThat(log.linesWith("")).isEmpty();
+        }
+    }
+
+    @Test
+    @DisplayName("may have its certificate in a PKCS #12 file")
+    void readsKeyStores() throws Exception {
+        Tls tls = Tls.pkcs12(authority.keyStore(authority.issue(2), "secret"), "secret");
+        try (Server two = server(2, Optional.of(tls))) {
+            Server.connect(one, two);
+
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
+        }
+    }
+
+    @Test
+    @DisplayName("may have a context of its own")
+    void takesAContext() throws Exception {
+        Tls tls = Tls.context(authority.context(Optional.of(authority.issue(2))));
+        try (Server two = server(2, Optional.of(tls))) {
+            Server.connect(one, two);
+
+            awaitDelivery(one, two, 1);
+            awaitDelivery(two, one, 2);
+        }
+    }
+
+    @Test
+    @DisplayName("without a certificate gets nowhere")
+    void needsACertificate() throws Exception {
+        assertBothSidesLogRefusal(
+                Tls.context(authority.context(Optional.empty())),
+                "n1: rejected a peer claiming to be test/n2/2: no certificate was presented",
+                "the peer rejected this node: no certificate was presented");
+    }
+
+    @Test
+    @DisplayName("whose certificate is of another authority gets nowhere")
+    void refusesAnotherAuthority() throws Exception {
+        TestAuthority.Issued foreign = new TestAuthority("other", directory).issue(2);
+
+        assertBothSidesLogRefusal(
+                Tls.pem(foreign.certificateFile(), foreign.keyFile(), authority.file()),
+                "n1: rejected a server at localhost: its certificate (CN=test/2) is not signed by a trusted CA",
+                NOT_ACCEPTED);
+        assertThat(log.linesWith("n1: cannot send to n2"))
+                .anyMatch(line -> line.contains(
+                        "the peer is not trusted: its certificate (CN=test/2) is not signed by a trusted CA"));
+    }
+
+    @Test
+    @DisplayName("that trusts another authority than the others dials nobody")
+    void trustsItsOwnAuthorityOnly() throws Exception {
+        TestAuthority other = new TestAuthority("other", directory);
+        TestAuthority.Issued issued = authority.issue(2);
+
+        assertBothSidesLogRefusal(
+                Tls.pem(issued.certificateFile(), issued.keyFile(), other.file()),
+                "n1: cannot send to n2",
+                "the peer is not trusted: its certificate (CN=test/1) is not signed by a trusted CA");
+    }
+
+    @Test
+    @DisplayName("with the certificate of another node gets nowhere")
+    void refusesAnotherNode() throws Exception {
+        assertBothSidesLogRefusal(
+                authority.tls(authority.issue(3)),
+                "n1: rejected a peer claiming to be test/n2/2: its certificate (CN=test/3) is not for n2 of cluster"
+                        + " 'test'",
+                "the peer rejected this node: its certificate (CN=test/3) is not for n2 of cluster 'test'");
+        assertThat(log.linesWith("n1: cannot send to n2"))
+                .anyMatch(line -> line.contains("the peer is not trusted: its certificate (CN=test/3) is not for n2"));
+    }
+
+    @Test
+    @DisplayName("with the certificate of another cluster gets nowhere")
+    void refusesAnotherCluster() throws Exception {
+        assertBothSidesLogRefusal(
+                authority.tls(authority.issue("raft://orders/2", Duration.ofDays(90))),
+                "n1: rejected a peer claiming to be test/n2/2: its certificate (CN=orders/2) is not for n2 of"
+                        + " cluster 'test'",
+                "the peer rejected this node: its certificate (CN=orders/2) is not for n2 of cluster 'test'");
+    }
+
+    @Test
+    @DisplayName("whose certificate has expired gets nowhere")
+    void refusesAnExpiredCertificate() throws Exception {
+        assertBothSidesLogRefusal(
+                authority.tls(authority.issue("raft://test/2", Duration.ofDays(-1))),
+                "n1: rejected a server at localhost: its certificate (CN=test/2) expired on 20",
+                NOT_ACCEPTED);
+        assertThat(log.linesWith("n2: peers will reject this node: its certificate (CN=test/2) expired on 20"))
+                .hasSize(1);
+    }
+
+    @Test
+    @DisplayName("does not talk to one without, in either direction")
+    void needsTlsOnBothSides() {
+        assertBothSidesLogRefusal(
+                null,
+                "n1: cannot send to n2 at",
+                "the peer closed the connection without a response; it may require TLS");
+        assertThat(log.linesWith("n1: cannot send to n2 at")).anyMatch(line -> line.contains("has no TLS"));
+    }
+
+    @Test
+    @DisplayName("whose address asks for TLS is not dialled without")
+    void doesNotDialHttpsWithoutTls() {
+        try (Server plain = server(3, Optional.empty())) {
+            plain.setPeers(new Member(one.id, "https://" + one.transport.address()));
+
+            assertThat(log.linesWith("n3: cannot send to n1: https://")).hasSize(1);
+            assertThat(plain.transport.links()).isEmpty();
+        }
+    }
+
+    @Test
+    @DisplayName("cannot open a stream with the session of another")
+    void cannotUseTheSessionOfAnother() throws Exception {
+        try (RawPeer nine = raw(authority.issue(9));
+                RawPeer eight = raw(authority.issue(8))) {
+            String session = nine.sayHello(RawPeer.hello()).session();
+
+            eight.beginStream(session);
+
+            assertThat(eight.isClosedWithoutResponse()).isTrue();
+        }
+    }
+
+    private RawPeer raw(TestAuthority.Issued issued) throws GeneralSecurityException, IOException {
+        return new RawPeer(authority
+                .context(Optional.of(issued))
+                .getSocketFactory()
+                .createSocket("127.0.0.1", one.transport.port()));
+    }
+
+    /** Both sides try, and say why they do not get there. */
+    private void assertBothSidesLogRefusal(@Nullable Tls tls, String atOne, String atTwo) {
+        try (Server two = server(2, Optional.ofNullable(tls))) {
+            Server.connect(one, two);
+
+            await().untilAsserted(() -> {
+                assertThat(log.linesWith(atOne)).isNotEmpty();
+                assertThat(log.linesWith("n2: cannot send to n1 at")).anyMatch(line -> line.contains(atTwo));
+            });
+            await().until(() -> two.recorder.unreachable().size() >= 2);
+            assertThat(two.recorder.frames()).isEmpty();
+            assertThat(one.recorder.frames()).isEmpty();
+        }
+    }
+
+    private static Server server(long id, Optional<Tls> tls) {
+        return Server.start(id, settings -> {
+            settings.silenceTimeout(Duration.ofSeconds(1)).connectTimeout(Duration.ofMillis(500));
+            tls.ifPresent(settings::tls);
+            return settings;
+        });
+    }
+
+    
+}
