@@ -27,10 +27,10 @@ public record Frame(int group, Lane lane, List<ByteBuffer> parts) {
         }
     }
 
-    /** Bytes of all parts together. */
+    /** The total size of the parts. */
     public int sizeBytes() {
         int size = 0;
-        for (int i = 0; i < parts.size(); i++) { // asked for several times on its way, so without an iterator
+        for (int i = 0; i < parts.size(); i++) { // called several times per frame, so it avoids an iterator
             size += parts.get(i).remaining();
         }
         return size;

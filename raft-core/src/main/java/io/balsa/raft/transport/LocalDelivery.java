@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread of a {@link LocalNetwork}, and the parcels that wait for it. All methods but {@link #awaitReturnFrom} are
- * called with the network's lock held; receivers are called without it.
+ * The delivery thread of a {@link LocalNetwork}, and its queue of events. All methods except {@link #awaitReturnFrom}
+ * are called with the network's lock held; receivers are called without it.
  */
 final class LocalDelivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDelivery.class);
 
-    /** How long closing waits for a receiver, which has promised not to block. */
+    /** How long closing waits for a receiver that blocks against its contract. */
     private static final long RETURN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReentrantLock lock;
@@ -34,11 +34,7 @@ final class LocalDelivery {
     private long sequence;
     private volatile boolean ended; // written with the lock held
 
-    /**
-     * A delivery that is not started yet.
-     *
-     * @param isDeliverable asked, with the lock held, about each parcel that is due
-     */
+    /** {@code isDeliverable} is called with the lock held for each event that is due. */
     LocalDelivery(ReentrantLock lock, Predicate<LocalEvent> isDeliverable) {
         this.lock = lock;
         this.changed = lock.newCondition();
@@ -66,15 +62,15 @@ final class LocalDelivery {
         return removed;
     }
 
-    /** Lets the thread end when the receiver it is with has returned. */
+    /** Ends the thread once the current receiver call has returned. */
     void end() {
         ended = true;
         changed.signal();
     }
 
     /**
-     * Waits until no call to this server's receiver is under way, and, if this delivery has ended, until its thread has.
-     * A receiver that closes its own transport would wait for itself, so it does not wait at all.
+     * Waits until no call to this server's receiver is in progress and, after {@link #end}, until the thread has ended.
+     * Returns at once on the delivery thread, which would wait for itself.
      */
     void awaitReturnFrom(LocalServer server) {
         if (Thread.currentThread() == thread) {
@@ -89,7 +85,7 @@ final class LocalDelivery {
                 }
                 break;
             } catch (InterruptedException e) {
-                interrupted = true; // closing is bounded in time as it is
+                interrupted = true; // keep waiting: the deadline bounds the wait
             }
         }
         if (interrupted) {
@@ -97,7 +93,7 @@ final class LocalDelivery {
         }
     }
 
-    /** Whether the thread is about to end, too. */
+    /** Waits for the server's receiver to return, and returns whether the thread is ending. */
     private boolean awaitReturn(LocalServer server, long deadline) throws InterruptedException {
         lock.lock();
         try {
@@ -114,19 +110,19 @@ final class LocalDelivery {
         do {
             take().ifPresent(LocalDelivery::deliver);
         } while (!ended);
-        take(); // what it was called for last has returned, and someone who closes may wait for that
+        take(); // signals a closing thread that the last call has returned
     }
 
     private static void deliver(LocalEvent event) {
         try {
             event.deliver();
         } catch (RuntimeException | Error e) {
-            // Receivers promise not to throw; one that does must not take the other servers' network away.
+            // One faulty receiver must not stop delivery to the other servers.
             LOG.warn("{}: the receiver threw on input from {}", event.to().node(), event.peer(), e);
         }
     }
 
-    /** The next parcel to hand over, when it is due; empty if this delivery has ended, or just to look again. */
+    /** Waits until the next event is due; returns empty after {@link #end} or an interrupt. */
     private Optional<LocalEvent> take() {
         lock.lock();
         try {
@@ -144,7 +140,7 @@ final class LocalDelivery {
                 }
             }
         } catch (InterruptedException e) {
-            // A receiver interrupted this thread, which is not its own: only end() ends it.
+            // Ignore an interrupt from a receiver: only end() stops this thread.
         } finally {
             lock.unlock();
         }

@@ -4,24 +4,22 @@ import io.balsa.raft.cluster.NodeId;
 import java.util.Optional;
 
 /**
- * What is to be told to a receiver of a {@link LocalNetwork}, and when: that a frame has come from a peer, or, without a
- * frame, that the peer is unreachable.
+ * A pending call to a receiver of a {@link LocalNetwork}: a frame from the peer or, without a frame, the report that
+ * the peer is unreachable.
  *
- * @param dueNanos not before this time, as {@link System#nanoTime} counts
- * @param sequence tells apart what is due at the same time: first come, first served
- * @param to who is told
- * @param peer whom the frame is from, or who is unreachable
+ * @param dueNanos the earliest {@link System#nanoTime} of delivery
+ * @param sequence orders events that are due at the same time
  */
 record LocalEvent(long dueNanos, long sequence, LocalServer to, NodeId peer, Optional<Frame> frame)
         implements Comparable<LocalEvent> {
 
     void deliver() {
         if (frame.isPresent()) {
-            // A copy for each: the receiver owns its bytes, and the sender's go to others, too.
+            // Copy the payload: the receiver owns it, and the sender may share its buffers between frames.
             to.receiver().onFrame(peer, frame.get().group(), frame.get().joined());
         } else {
             to.receiver().onUnreachable(peer);
-            to.receiver().onGone(peer); // nothing but a server that is not there makes a peer unreachable here
+            to.receiver().onGone(peer); // on this network, only an absent server is unreachable
         }
     }
 

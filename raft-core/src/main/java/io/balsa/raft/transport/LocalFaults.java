@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/**
- * What is wrong with a {@link LocalNetwork} at the moment, and the draws that decide what befalls each frame. Not safe for
- * use by several threads at once: the network's lock guards it.
- */
+/** The current faults of a {@link LocalNetwork}, and the random draws for each frame. Guarded by the network's lock. */
 final class LocalFaults {
 
     private static final int NO_GROUP = -1;
@@ -63,7 +60,7 @@ final class LocalFaults {
         return groupOf.getOrDefault(node, NO_GROUP);
     }
 
-    /** How often a frame is to arrive: 0 if it is lost, 2 if it is duplicated. */
+    /** How many copies of a frame arrive: 0 if it is lost, 2 if it is duplicated. */
     int drawCopies() {
         if (happens(loss)) {
             return 0;

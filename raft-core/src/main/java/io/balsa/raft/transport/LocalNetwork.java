@@ -48,17 +48,17 @@ public final class LocalNetwork implements AutoCloseable {
     private record ServerKey(String cluster, NodeId node) {}
 
     /**
-     * A network without servers or faults.
+     * Creates a network without servers or faults.
      *
-     * @param seed of the random source that faults are drawn from
+     * @param seed the seed for random loss, duplication and delay
      */
     public LocalNetwork(long seed) {
         this.faults = new LocalFaults(new SplittableRandom(seed));
     }
 
     /**
-     * A transport for one server, not started yet. Its {@link Transport#start} throws {@link TransportException} if the
-     * network is closed, or a server of the same cluster and id is there already.
+     * Creates a transport for one server. Its {@link Transport#start} throws {@link TransportException} if the network
+     * is closed, or already has a server with the same cluster name and id.
      */
     public Transport transport() {
         return new LocalTransport(this);
@@ -133,7 +133,7 @@ public final class LocalNetwork implements AutoCloseable {
         change(faults::heal);
     }
 
-    /** How many frames were handed to receivers so far; a frame delivered twice counts twice. */
+    /** The number of frames delivered to receivers; a duplicated frame counts twice. */
     public long deliveredFrames() {
         return locked(() -> deliveredFrames);
     }
@@ -153,7 +153,7 @@ public final class LocalNetwork implements AutoCloseable {
         attached.forEach(this::detach);
     }
 
-    /** Puts a server in its place, where frames find it from now on. */
+    /** Registers a server, which can receive frames from now on. */
     LocalServer attach(NodeIdentity self, Transport.Receiver receiver) {
         return locked(() -> {
             if (closed) {
@@ -209,7 +209,7 @@ public final class LocalNetwork implements AutoCloseable {
         change(() -> droppedFrames++);
     }
 
-    /** Takes a server away. No call to its receiver begins once this has returned, and none is under way. */
+    /** Removes a server. After this returns, no call to its receiver is in progress or will begin. */
     void detach(LocalServer server) {
         change(() -> {
             if (!servers.remove(new ServerKey(server.cluster(), server.node()), server)) {
@@ -229,7 +229,7 @@ public final class LocalNetwork implements AutoCloseable {
         server.delivery().awaitReturnFrom(server);
     }
 
-    /** Whether the end of a server would show at another, as that of a connection would. */
+    /** Whether the peer would see its connection to this server close, if the network were real. */
     private boolean wouldSeeClose(LocalServer peer, LocalServer gone) {
         return peer.cluster().equals(gone.cluster())
                 && peer.hasPeer(gone.node())
@@ -257,7 +257,7 @@ public final class LocalNetwork implements AutoCloseable {
         }
     }
 
-    /** Whether a parcel that has left the queue may be handed over: links may have been cut on its way. */
+    /** Accounts for a dequeued event, and returns false if its link was cut while the frame was in flight. */
     private boolean isDeliverable(LocalEvent event) {
         if (event.frame().isEmpty()) {
             return true;

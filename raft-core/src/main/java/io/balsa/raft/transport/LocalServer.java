@@ -11,10 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A server while it is on a {@link LocalNetwork}. What is not final is guarded by the network's lock.
- *
- * <p>A server that comes back is another one: what was sent to the old one does not reach the new one, as if a connection
- * had ended.
+ * A server attached to a {@link LocalNetwork}. The network's lock guards its mutable state. A restarted server is a new
+ * instance, so frames sent to the old one are lost, as on a closed connection.
  */
 final class LocalServer {
 
@@ -77,7 +75,7 @@ final class LocalServer {
         waitingBytes.merge(lane, (long) bytes, Long::sum);
     }
 
-    /** Whether that is news. */
+    /** Marks the peer as unreachable, and returns false if it already was. */
     boolean rememberUnreachable(NodeId peer) {
         return unreachable.add(peer);
     }

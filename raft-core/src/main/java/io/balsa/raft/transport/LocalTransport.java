@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One server's end of a {@link LocalNetwork}. Safe for use by several threads. */
+/** One server's end of a {@link LocalNetwork}. Thread-safe. */
 final class LocalTransport implements Transport {
 
     private final LocalNetwork network;
@@ -58,7 +58,7 @@ final class LocalTransport implements Transport {
 
     @Override
     public void flush() {
-        // A frame is on its way as soon as it is sent.
+        // send() has already queued each frame for delivery.
     }
 
     @Override

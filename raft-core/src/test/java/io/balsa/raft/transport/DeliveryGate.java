@@ -4,13 +4,13 @@ import io.balsa.raft.cluster.NodeId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 
-/** Holds up the delivery of a local network, by a receiver that does not return before the gate is opened. */
+/** Pauses all delivery on a local network, by blocking its thread in a receiver until {@link #open}. */
 final class DeliveryGate {
 
     private final CountDownLatch blocked = new CountDownLatch(1);
     private final CountDownLatch opened = new CountDownLatch(1);
 
-    /** A gate that is shut: nothing more is delivered. */
+    /** Returns once delivery is paused. */
     DeliveryGate(LocalNetwork network) {
         new LocalServerProbe(network, "gate", 1) {
             @Override
@@ -31,7 +31,7 @@ final class DeliveryGate {
         try {
             latch.await();
         } catch (InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts a test", e);
+            throw new IllegalStateException("the test was interrupted", e);
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A bad local network")
+@DisplayName("A local network with faults")
 class LocalNetworkFaultsTest {
 
     private static final NodeId N1 = NodeId.of(1);
@@ -37,7 +37,7 @@ class LocalNetworkFaultsTest {
         return new LocalServerProbe(network, "orders", node);
     }
 
-    /** Sends everybody's greeting to everybody, and waits until each has arrived or is lost. */
+    /** Sends a frame from each server to each other one, and waits until all are delivered or dropped. */
     private void sendBetweenAllPairs() {
         List<LocalServerProbe> all = List.of(one, two, three, four);
         long settled = network.deliveredFrames() + network.droppedFrames();
@@ -51,13 +51,13 @@ class LocalNetworkFaultsTest {
                 }
             }
         }
-        // What is delivered is counted just before it is handed over, so the last one may still be under way.
+        // A frame is counted just before its receiver is called, so also wait for the receivers.
         await().until(() -> network.deliveredFrames() + network.droppedFrames() == settled + 12
                 && all.stream().mapToInt(server -> server.received.size()).sum() + network.droppedFrames() >= 12);
     }
 
     @Test
-    @DisplayName("lets nothing pass between the groups of a partition")
+    @DisplayName("drops frames between the groups of a partition")
     void partitions() {
         network.partition(Set.of(N1, N2), Set.of(NodeId.of(3), NodeId.of(4)));
 
@@ -70,7 +70,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("leaves those together whom a partition does not name")
+    @DisplayName("puts the servers that a partition does not list into one group")
     void isolates() {
         network.partition(Set.of(N1));
 
@@ -81,7 +81,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("has one partition at a time: the last")
+    @DisplayName("replaces an earlier partition")
     void replacesThePartition() {
         network.partition(Set.of(N1));
         network.partition(Set.of(N2));
@@ -93,7 +93,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("has nobody in two groups of a partition")
+    @DisplayName("refuses a partition with a server in two groups")
     void refusesAServerInTwoGroups() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> network.partition(Set.of(N1, N2), Set.of(N2)))
@@ -112,7 +112,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("lets everything pass again when it is healed")
+    @DisplayName("delivers all frames again after healing")
     void heals() {
         network.partition(Set.of(N1));
         network.cut(N2, NodeId.of(3));
@@ -124,7 +124,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("says nothing of a cut to those who send: they hear silence")
+    @DisplayName("does not report a cut to the sender")
     void isSilentAboutACut() {
         network.cut(N1, N2);
         one.send(2, "lost");
@@ -136,7 +136,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("loses frames, too, that were on their way when it was cut")
+    @DisplayName("loses the frames in flight when a link is cut")
     void losesFramesInFlight() {
         DeliveryGate gate = new DeliveryGate(network);
         one.send(2, "before the cut");
@@ -149,7 +149,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("loses about the share of frames it was told to")
+    @DisplayName("loses about the configured share of frames")
     void losesAShare() {
         network.loss(0.25);
 
@@ -177,7 +177,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("delivers frames twice when it is told to")
+    @DisplayName("duplicates frames if configured to")
     void duplicates() {
         network.duplication(1);
 
@@ -200,7 +200,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("keeps the order of frames when all are delayed alike")
+    @DisplayName("keeps the order of frames with a fixed delay")
     void keepsTheOrderWithAFixedDelay() {
         network.delay(Duration.ofMillis(1), Duration.ofMillis(1));
 
@@ -212,7 +212,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("lets frames overtake one another when they are delayed by chance")
+    @DisplayName("reorders frames with random delays")
     void reorders() {
         DeliveryGate gate = new DeliveryGate(network);
         network.delay(Duration.ZERO, Duration.ofMillis(100));
@@ -227,7 +227,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("drops what there is no room for, and takes the rest")
+    @DisplayName("drops only the frames that exceed the queue's capacity")
     void dropsFramesBeyondTheQueueCapacity() {
         DeliveryGate gate = new DeliveryGate(network);
         network.queueBytes(10);
@@ -243,7 +243,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("has room for a heartbeat when a snapshot fills its own lane")
+    @DisplayName("delivers a heartbeat while the bulk lane is full")
     void keepsLanesApart() {
         DeliveryGate gate = new DeliveryGate(network);
         network.queueBytes(10);
@@ -256,7 +256,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("has room again when what waited was delivered")
+    @DisplayName("frees queue capacity on delivery")
     void freesCapacityOnDelivery() {
         network.queueBytes(5);
         one.send(2, "12345");
@@ -268,7 +268,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("drops a frame that is larger than any may be")
+    @DisplayName("drops an oversized frame")
     void dropsAFrameThatIsTooLarge() {
         one.send(2, Lane.BULK, "x".repeat(Frame.MAX_BYTES + 1));
 
@@ -276,7 +276,7 @@ class LocalNetworkFaultsTest {
     }
 
     @ParameterizedTest(name = "{0} is refused")
-    @DisplayName("takes probabilities from 0 to 1")
+    @DisplayName("accepts only probabilities from 0 to 1")
     @ValueSource(doubles = {-0.1, 1.1, Double.NaN})
     void refusesAnInvalidProbability(double probability) {
         assertThatIllegalArgumentException().isThrownBy(() -> network.loss(probability));
@@ -284,7 +284,7 @@ class LocalNetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("takes delays that are not negative, do not fall, and are a day at most")
+    @DisplayName("refuses a delay range that is negative, reversed or longer than a day")
     void refusesAnImpossibleDelay() {
         assertThatIllegalArgumentException().isThrownBy(() -> network.delay(Duration.ofMillis(-1), DAY));
         assertThatIllegalArgumentException().isThrownBy(() -> network.delay(DAY, Duration.ZERO));

@@ -47,7 +47,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("joins the parts of a frame to bytes that belong to the receiver, and tells the group")
+    @DisplayName("delivers a frame's group, and a joined copy of its parts")
     void joinsAndCopies() {
         LocalServerProbe one = server(1);
         CompletableFuture<ByteBuffer> received = new CompletableFuture<>();
@@ -91,7 +91,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("drops what is sent to somebody who was not named as a member")
+    @DisplayName("drops frames for a non-member")
     void dropsFramesForNonMembers() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
@@ -104,7 +104,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("drops what is sent before the transport is started")
+    @DisplayName("drops frames that are sent before the transport starts")
     void dropsFramesBeforeStart() {
         Frame frame = new Frame(0, Lane.URGENT, List.of(ByteBuffer.allocate(1)));
 
@@ -114,7 +114,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("counts what it delivered")
+    @DisplayName("counts delivered frames")
     void countsDeliveries() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
@@ -127,7 +127,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("tells the sender that a server is not there, but once only")
+    @DisplayName("reports an absent server to the sender once")
     void reportsAnAbsentServerOnce() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
@@ -141,7 +141,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("tells the sender that a server is gone again, if it was there meanwhile")
+    @DisplayName("reports a server again if it started and closed meanwhile")
     void reportsEachAbsence() {
         LocalServerProbe one = server(1);
         one.send(2, "lost");
@@ -155,7 +155,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("tells the others at once that a server is gone when it is closed, whether they send or not")
+    @DisplayName("reports a closed server to its peers, even if they send nothing")
     void reportsAClosedServer() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
@@ -177,7 +177,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("takes a server back that was closed, as a new one")
+    @DisplayName("accepts a new server with the id of a closed one")
     void acceptsARestartedServer() {
         LocalServerProbe one = server(1);
         server(2).transport.close();
@@ -198,7 +198,7 @@ class LocalNetworkTest {
     }
 
     @Test
-    @DisplayName("takes no server once it is closed")
+    @DisplayName("refuses servers after it is closed")
     void refusesServersOnceClosed() {
         network.close();
 

@@ -27,7 +27,7 @@ class LocalNetworkThreadTest {
         return server(node, it -> thread.complete(Thread.currentThread()));
     }
 
-    /** A server that does something with each frame. */
+    /** A server that runs the action for each frame it receives. */
     private LocalServerProbe server(long node, Consumer<LocalServerProbe> action) {
         return new LocalServerProbe(network, "orders", node) {
             @Override
@@ -39,7 +39,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("is a daemon with a name")
+    @DisplayName("is a named daemon")
     void isADaemonWithAName() {
         server(1);
         server(2).send(1, "who calls?");
@@ -49,7 +49,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("is gone when the network is closed")
+    @DisplayName("ends when the network closes")
     void endsWithTheNetwork() {
         server(1);
         server(2).send(1, "who calls?");
@@ -61,7 +61,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("is gone when the last transport is closed, and no sooner")
+    @DisplayName("ends only when the last transport closes")
     void endsWithTheLastTransport() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
@@ -76,7 +76,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("is followed by another when servers come back")
+    @DisplayName("is replaced when a server starts after all have closed")
     void restartsWithANewServer() {
         server(1).transport.close();
         LocalServerProbe one = server(1);
@@ -87,7 +87,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("goes on when a receiver throws")
+    @DisplayName("survives a receiver that throws")
     void survivesAThrowingReceiver() {
         LocalServerProbe one = server(1, it -> {
             throw new IllegalStateException("thrown by a test");
@@ -101,7 +101,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("goes on when a receiver interrupts it")
+    @DisplayName("survives a receiver that interrupts it")
     void survivesAnInterrupt() {
         LocalServerProbe one = server(1, it -> Thread.currentThread().interrupt());
         LocalServerProbe two = server(2);
@@ -114,7 +114,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("may close the transport whose receiver it calls, and calls it no more")
+    @DisplayName("lets a receiver close its own transport, and then stops calling it")
     void mayCloseTheTransportItCalls() {
         LocalServerProbe one = server(1, it -> it.transport.close());
         LocalServerProbe two = server(2);
@@ -129,7 +129,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("may close the whole network, and ends")
+    @DisplayName("lets a receiver close the whole network, and then ends")
     void mayCloseTheNetwork() {
         server(1, it -> {
             network.close();
@@ -142,7 +142,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("has returned from a receiver when its transport is closed")
+    @DisplayName("has left the receiver by the time its transport's close returns")
     void hasReturnedWhenATransportIsClosed() {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch mayReturn = new CountDownLatch(1);
@@ -167,7 +167,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("calls no receiver after its transport was closed, whatever is on its way")
+    @DisplayName("delivers no frame in flight after the receiver's transport has closed")
     void callsNoReceiverAfterClose() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
@@ -189,7 +189,7 @@ class LocalNetworkThreadTest {
         try {
             latch.await();
         } catch (InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts a test", e);
+            throw new IllegalStateException("the test was interrupted", e);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 
-/** A server on a local network that notes what it is told. */
+/** A server on a local network that records its receiver's calls. */
 class LocalServerProbe implements Transport.Receiver {
 
     final Transport transport;
@@ -18,7 +18,7 @@ class LocalServerProbe implements Transport.Receiver {
     final List<NodeId> unreachable = new CopyOnWriteArrayList<>();
     final List<NodeId> gone = new CopyOnWriteArrayList<>();
 
-    /** A server that is started and knows servers 1 to 4. */
+    /** Starts a server whose members are servers 1 to 4. */
     LocalServerProbe(LocalNetwork network, String cluster, long node) {
         transport = network.transport();
         transport.start(new NodeIdentity(cluster, NodeId.of(node), node), this);
@@ -28,7 +28,6 @@ class LocalServerProbe implements Transport.Receiver {
                 .toList());
     }
 
-    /** Sends a text in the lane of entries. */
     void send(long to, String text) {
         send(to, Lane.ENTRIES, text);
     }

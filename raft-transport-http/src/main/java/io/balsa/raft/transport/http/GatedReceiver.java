@@ -7,8 +7,8 @@ import io.balsa.raft.transport.Transport.Receiver;
 import java.nio.ByteBuffer;
 
 /**
- * Passes on to the receiver until it is closed, and keeps what the receiver throws, though it should not, away from our
- * threads. Safe as the receiver is.
+ * Forwards calls to a receiver until it is closed. Logs the receiver's exceptions, so that they end no transport
+ * thread.
  */
 final class GatedReceiver implements Receiver {
 
@@ -21,7 +21,7 @@ final class GatedReceiver implements Receiver {
         this.receiver = receiver;
     }
 
-    /** Begins no call any more. */
+    /** Drops all later calls; does not wait for those in progress. */
     void close() {
         closed = true;
     }

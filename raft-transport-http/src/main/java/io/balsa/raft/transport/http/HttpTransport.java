@@ -105,7 +105,7 @@ public final class HttpTransport implements Transport {
         bound = listening.address();
     }
 
-    /** Reads the certificates, once. */
+    /** Loads the credentials on first use. */
     private Optional<TlsLayer> tls() {
         if (tls == null && tlsSettings.isPresent()) {
             try {
@@ -419,7 +419,7 @@ public final class HttpTransport implements Transport {
             return this;
         }
 
-        /** For tests: how often to look for new certificates. */
+        /** For tests: how often to check for new certificates. */
         Builder certificateCheckInterval(Duration interval) {
             checkInterval = checked(interval, "interval");
             return this;

@@ -57,11 +57,7 @@ final class RunningTransport {
     private final PeerLinks links;
     private long lastTickNanos;
 
-    /**
-     * Not started yet.
-     *
-     * @param server that is bound but not started; empty if somebody else calls the handler
-     */
+    /** Creates the parts without starting them. The server is already bound, or empty if the transport is mounted. */
     RunningTransport(
             NodeIdentity self,
             HttpTransportOptions options,
@@ -74,7 +70,7 @@ final class RunningTransport {
         this.tls = tls;
         String prefix = "raft-http-" + self.node();
         this.serverThreads = new ServerThreads(prefix + "-server");
-        // Without bound: a name service that hangs occupies one of them, and must not hold up the other links.
+        // Unbounded: a hanging DNS lookup occupies a thread, and must not delay the other links.
         this.clientThreads = Executors.newCachedThreadPool(new NamedThreads(prefix + "-client"));
         this.timer = new LinkTimer(prefix + "-timer");
         this.receiver = new GatedReceiver(self.node(), receiver);
@@ -113,12 +109,11 @@ final class RunningTransport {
         return new RaftHandler(hello, stream);
     }
 
-    /** Answers what peers ask. */
     HttpHandler handler() {
         return handler;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // what fails in a beat is caught there
+    @SuppressWarnings("FutureReturnValueIgnored") // tick() catches its own exceptions
     void start() {
         StandaloneServer.warnOfRequestLimits();
         server.ifPresent(own -> own.start(HttpTransport.PATH, handler, serverThreads));
@@ -133,17 +128,17 @@ final class RunningTransport {
         tls.ifPresent(this::monitorCertificates);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // it only hands over
+    @SuppressWarnings("FutureReturnValueIgnored") // the task only submits to another executor
     private void monitorCertificates(TlsLayer layer) {
         CertificateMonitor monitor = new CertificateMonitor(self.node(), layer);
         AtomicBoolean checking = new AtomicBoolean();
-        // By another thread, for the timer must not wait for a disk; and by one only, should the disk hang.
+        // The timer must not block on file I/O. Only one check runs at a time, in case the disk hangs.
         Runnable check = () -> {
             if (checking.compareAndSet(false, true)) {
                 clientThreads.execute(() -> {
                     try {
                         checkCertificates(monitor);
-                    } catch (RuntimeException e) { // of the application's rule, as a rule
+                    } catch (RuntimeException e) { // usually from the application's CertificateRule
                         LOG.error("{}: cannot check the certificates; will retry", self.node(), e);
                     } finally {
                         checking.set(false);
@@ -159,7 +154,7 @@ final class RunningTransport {
         if (renewed) {
             dialer.renew();
         }
-        streams.endUnauthorized(); // whose certificate has expired, or is of an authority that we do not trust any more
+        streams.endUnauthorized(); // a peer's certificate may have expired, or its CA been removed
         timer.execute(() -> links.forEachStream(renewed ? OutboundLink::renew : OutboundLink::retryRenewal));
     }
 
@@ -184,15 +179,15 @@ final class RunningTransport {
         return links;
     }
 
-    /** The order matters: see the steps. Bounded in time even if the receiver blocks, though it should not. */
+    /** Stops all threads. Returns within a bounded time, even if the receiver blocks. */
     void close() {
         long deadline = System.nanoTime() + MAX_CLOSE_NANOS;
         receiver.close();
-        // Nothing is dialled again; then the links are ours, for nobody else changes them any more.
+        // Stop the timer first: then nothing redials, and this thread may change the links.
         timer.shutdownNow();
         await(timer, System.nanoTime() + MAX_TIMER_CLOSE_NANOS);
         links.close();
-        // The interrupt closes the connections; with open ones, the server would wait for as long as we tell it to.
+        // Interrupting the readers closes their connections; the server would otherwise wait for them.
         streams.close();
         serverThreads.shutdownNow();
         server.ifPresent(StandaloneServer::stop);

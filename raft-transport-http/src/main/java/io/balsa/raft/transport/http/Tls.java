@@ -125,7 +125,7 @@ public final class Tls {
         return new TlsLayer(source, context, rule);
     }
 
-    /** The usual rule. */
+    /** The default rule: the certificate names the URI {@code raft://CLUSTER/ID}. */
     private static boolean namesNode(X509Certificate certificate, String cluster, NodeId node) {
         return CertificateText.namesOf(certificate, URI_NAME).contains("raft://" + cluster + "/" + node.value());
     }

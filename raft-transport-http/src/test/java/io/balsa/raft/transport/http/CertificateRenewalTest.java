@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two servers with certificates of an old authority, whose files are replaced while they run. */
+/** Two nodes start with certificates of an old CA, and their files are replaced while they run. */
 @Tag("long")
 @DisplayName("New certificates")
 @Timeout(60)
@@ -34,7 +34,7 @@ class CertificateRenewalTest {
     private final LogCapture log = new LogCapture();
     private final AtomicBoolean ruleFails = new AtomicBoolean();
 
-    /** What each node has shown last, to whomever. */
+    /** The certificate that each node last presented. */
     private final Map<NodeId, X509Certificate> presented = new ConcurrentHashMap<>();
 
     @TempDir
@@ -67,7 +67,7 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("are shown to all peers, and no link is lost meanwhile")
+    @DisplayName("are presented to all peers without losing a link")
     void arePresentedWithoutLosingALink() throws Exception {
         TestAuthority.Issued renewed = oldAuthority.issue(2);
 
@@ -86,14 +86,14 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("cost no frame, however many are on their way")
+    @DisplayName("lose no frame under load")
     void loseNoFrame() throws Exception {
         two.recorder.clear();
         AtomicInteger sent = new AtomicInteger();
         AtomicBoolean renewed = new AtomicBoolean();
         Thread sender = new Thread(() -> {
             while (!renewed.get()) {
-                // More than the queue may hold would be dropped, and no certificate would be to blame.
+                // Stay below the queue's capacity, so that only a renewal could cause a drop.
                 if (sent.get() - two.recorder.frames().size() < 10_000) {
                     one.send(two, sent.getAndIncrement());
                 } else {
@@ -107,7 +107,7 @@ class CertificateRenewalTest {
             TestAuthority.Issued next = oldAuthority.issue(1);
             install(1, next);
             await().until(() -> next.certificate().equals(presented.get(one.id)));
-            // It was shown to ask for a stream. Until that takes over, the next one would need none of its own.
+            // The hello presented it. Wait for the new stream, or the next renewal would share that stream.
             int before = i + 1;
             await().until(() -> one.link().connections() > before);
         }
@@ -122,7 +122,7 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("may be of a new authority, once all trust both; then whoever has an old one is cut off")
+    @DisplayName("may come from a new CA once all nodes trust both; removing the old CA disconnects its nodes")
     void replaceAnAuthority() throws Exception {
         trust(oldAuthority, newAuthority);
         install(1, newAuthority.issue(1));
@@ -143,14 +143,14 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("that cannot be used are left alone, and the log says why")
+    @DisplayName("are ignored if they are unusable, and the log says why")
     void areIgnoredIfUnusable() throws Exception {
         Files.writeString(
                 certificateOf(2), Files.readString(certificateOf(2)) + "-----BEGIN CERTIFICATE-----\nhalf a fi");
 
         await().until(() -> !log.linesWith("n2: cannot load the new certificate, keeping the current one")
                 .isEmpty());
-        install(2, oldAuthority.issue(2), oldAuthority.issue(2)); // the key of another one
+        install(2, oldAuthority.issue(2), oldAuthority.issue(2)); // the key of another certificate
 
         await().until(() -> !log.linesWith("the private key does not match the certificate of CN=test/2")
                 .isEmpty());
@@ -159,7 +159,7 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("are found although the application's rule has failed before")
+    @DisplayName("are loaded even after the application's rule has thrown")
     void areLoadedAfterTheRuleThrew() throws Exception {
         ruleFails.set(true);
         await().until(() -> !log.linesWith("n2: cannot check the certificates").isEmpty());
@@ -172,7 +172,7 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("that the peers do not accept cost no connection, and the log says why")
+    @DisplayName("do not replace the connection if the peer rejects them, and the log says why")
     void keepTheOldConnectionIfRejected() throws Exception {
         install(2, newAuthority.issue(2));
 

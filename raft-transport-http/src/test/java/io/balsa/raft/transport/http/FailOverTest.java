@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real nodes over this transport, with an election timeout that no test would wait for. */
+/** Runs real nodes over HTTP, with an election timeout longer than the test waits. */
 @DisplayName("A cluster does not wait for an election timeout")
 @Timeout(120)
 class FailOverTest {
@@ -68,11 +68,11 @@ class FailOverTest {
     }
 
     @Test
-    @DisplayName("when it is started, nor when nobody is reached any more where its leader was")
+    @DisplayName("at startup, or after its leader's transport has closed")
     void electsAtOnce() {
         start();
         RaftNode first = awaitLeaderAfter(0);
-        first.propose(new byte[] {1}).join(); // so both others follow, or one does and the other soon will
+        first.propose(new byte[] {1}).join(); // at least one follower now knows the leader
 
         transports.get(nodes.indexOf(first)).close();
 

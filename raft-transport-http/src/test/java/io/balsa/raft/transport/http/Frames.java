@@ -27,12 +27,12 @@ public final class Frames {
         return new Frame(1, lane, List.of(payload));
     }
 
-    /** A frame as it is on the wire. */
+    /** The wire encoding of one frame. */
     public static byte[] encoded(FrameType type, int group, ByteBuffer payload) {
         return run(type, group, List.of(payload));
     }
 
-    /** The same bytes as a few payloads. */
+    /** Splits the bytes at random into one or two payloads. */
     public static List<ByteBuffer> split(byte[] bytes, RandomGenerator random) {
         int cut = random.nextInt(bytes.length + 1);
         return random.nextBoolean()
@@ -40,7 +40,7 @@ public final class Frames {
                 : List.of(ByteBuffer.wrap(bytes, 0, cut), ByteBuffer.wrap(bytes, cut, bytes.length - cut));
     }
 
-    /** Frames as they are on the wire when they travel together. */
+    /** The wire encoding of one run of frames. */
     public static byte[] run(FrameType type, int group, List<ByteBuffer> payloads) {
         int length = payloads.stream()
                 .mapToInt(payload -> WireFrame.LENGTH_BYTES + payload.remaining())

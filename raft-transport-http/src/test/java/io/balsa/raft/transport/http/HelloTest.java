@@ -33,7 +33,7 @@ class HelloTest {
     }
 
     @Test
-    @DisplayName("is answered with who we are and a session")
+    @DisplayName("is answered with the node's identity and a session")
     void isAccepted() throws IOException {
         try (RawPeer peer = new RawPeer(server.transport.port())) {
             Response response = peer.sayHello(RawPeer.hello());
@@ -61,7 +61,7 @@ class HelloTest {
         "raft-protocol, 99999999999-2, 400, 'the header ''raft-protocol'' is malformed'",
         "raft-stream, x, 400, 'the header ''raft-stream'' is malformed'"
     })
-    @DisplayName("that is wrong is refused with the reason and without a body")
+    @DisplayName("that is invalid is refused with a reason and no body")
     void isRefused(String header, String value, int status, String reason) throws IOException {
         try (RawPeer peer = new RawPeer(server.transport.port())) {
             Response response = peer.sayHello(RawPeer.helloWith(header, value));
@@ -78,7 +78,7 @@ class HelloTest {
     @ValueSource(
             strings = {Hello.CLUSTER, Hello.FROM, Hello.STORE, Hello.PROTOCOL, Hello.TO, Hello.STREAM, Hello.INCARNATION
             })
-    @DisplayName("that lacks a header is refused with its name")
+    @DisplayName("that lacks a header is refused with the header's name")
     void isRefusedIfIncomplete(String header) throws IOException {
         Map<String, String> headers = RawPeer.hello();
         headers.remove(header);
@@ -93,7 +93,7 @@ class HelloTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dead", "beef"})
-    @DisplayName("of a double is refused while the first is heard, be its store another or a copy")
+    @DisplayName("from a second process with the same id is refused while the first is active, whatever its store")
     void refusesADuplicateProcess(String store) throws IOException {
         try (RawPeer first = new RawPeer(server.transport.port());
                 RawPeer second = new RawPeer(server.transport.port())) {
@@ -113,8 +113,7 @@ class HelloTest {
     }
 
     @Test
-    @DisplayName(
-            "of a server that came back with another store is welcome, and logged: what it counts for is Raft's business")
+    @DisplayName("from a node with a new store is accepted, and logged once")
     void acceptsANodeThatLostItsStore() throws IOException {
         try (RawPeer first = new RawPeer(server.transport.port())) {
             assertThat(first.sayHello(RawPeer.hello()).status()).isEqualTo(204);
@@ -133,7 +132,7 @@ class HelloTest {
     }
 
     @Test
-    @DisplayName("that is refused is logged once on each side, however often it is tried, and the peer is unreachable")
+    @DisplayName("that is refused repeatedly is logged once on each side, and the peer is unreachable")
     void isLoggedOncePerTransition() {
         try (LogCapture log = new LogCapture();
                 HttpTransport foreign =
@@ -154,7 +153,7 @@ class HelloTest {
     }
 
     @Test
-    @DisplayName("to another node than the one at the address leads nowhere")
+    @DisplayName("is refused if another node has the address")
     void isForOneNodeOnly() {
         try (LogCapture log = new LogCapture();
                 Server other = Server.start(2)) {
@@ -169,7 +168,7 @@ class HelloTest {
     }
 
     @Test
-    @DisplayName("lets an older and a newer server work together, by the highest version that both speak")
+    @DisplayName("selects the highest protocol version that both nodes support")
     void choosesAVersion() throws IOException {
         try (Server newer = Server.start(2, settings -> settings.protocols(1, 3));
                 RawPeer peer = new RawPeer(newer.transport.port())) {
@@ -184,7 +183,7 @@ class HelloTest {
     }
 
     @Test
-    @DisplayName("between servers that share no version leads nowhere, and says why")
+    @DisplayName("is refused with a reason if the nodes share no protocol version")
     void needsACommonVersion() {
         try (LogCapture log = new LogCapture();
                 Server newer = Server.start(2, settings -> settings.protocols(2, 3))) {

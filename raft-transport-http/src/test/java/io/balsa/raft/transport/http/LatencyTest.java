@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nagle's algorithm and delayed acknowledgements together cost 40 ms, each time. Nine of ten must be far from that; the
- * tenth may have met a machine that was busy.
+ * Nagle's algorithm combined with delayed acknowledgements would add 40 ms to every round trip. The 90th percentile
+ * must stay far below that; the rest may be slow on a busy machine.
  */
 @DisplayName("A round trip")
 @Timeout(120)
@@ -69,7 +69,7 @@ class LatencyTest {
     }
 
     @Test
-    @DisplayName("of a hello waits for none either")
+    @DisplayName("of a hello waits for no delayed acknowledgement")
     void ofAHelloIsShort() throws IOException {
         long[] nanos = new long[200];
         try (RawPeer peer = new RawPeer(echo.port())) {
@@ -84,7 +84,7 @@ class LatencyTest {
     }
 
     @Test
-    @DisplayName("is not longer because another peer reads nothing")
+    @DisplayName("is not delayed by another peer that reads nothing")
     void isShortBesideAStalledPeer() throws Exception {
         try (SilentPeer silent = SilentPeer.afterHello(4)) {
             caller.members(List.of(Member.of(2, echo.address()), Member.of(4, "127.0.0.1:" + silent.port())));
@@ -100,7 +100,7 @@ class LatencyTest {
     }
 
     @Test
-    @DisplayName("is not longer because a snapshot is on its way")
+    @DisplayName("is not delayed by a snapshot transfer")
     void isShortBesideASnapshot() throws InterruptedException {
         Frame chunk = Frames.sized(Lane.BULK, 1, 1 << 20);
         long[] nanos = new long[1000];
@@ -137,7 +137,7 @@ class LatencyTest {
         caller.flush();
     }
 
-    /** Sends back what is not a piece of a snapshot. */
+    /** Echoes every frame except snapshot chunks. */
     private Transport.Receiver echoing() {
         return new Transport.Receiver() {
             @Override

@@ -33,14 +33,14 @@ class LifecycleTest {
 
     private static final NodeIdentity SELF = new NodeIdentity("test", NodeId.of(1), 1);
 
-    /** About a second is promised; on a busy machine that is said with some room. What hangs, hangs much longer. */
+    /** Closing should take about a second. This allows for a busy machine, and still catches a hang. */
     private static final Duration BOUND = Duration.ofSeconds(5);
 
     private static final Pattern TRANSPORT_THREADS = Pattern.compile("raft-.*|HTTP-Dispatcher|idle-timeout-task");
     private static final Pattern CLIENT_THREADS = Pattern.compile("HttpClient-.*");
 
     @Test
-    @DisplayName("says so in one sentence if the port is taken, and leaves nothing behind")
+    @DisplayName("reports a port in use, and leaves no thread behind")
     void reportsAPortInUse() throws IOException {
         awaitNoThreads(TRANSPORT_THREADS);
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -63,7 +63,7 @@ class LifecycleTest {
         "no-such-host.invalid:7001, 'Cannot listen at no-such-host.invalid:7001: the host name is unknown'",
         "nonsense, 'Cannot listen: ''nonsense'' is not an address: expected host:port'"
     })
-    @DisplayName("says so in one sentence if the address is none of ours, and leaves nothing behind")
+    @DisplayName("reports an unusable listen address, and leaves no thread behind")
     void reportsABadAddress(String address, String message) {
         try (HttpTransport transport =
                 HttpTransport.builder().listen(address).plainHttp().build()) {
@@ -76,7 +76,7 @@ class LifecycleTest {
     }
 
     @Test
-    @DisplayName("is open to other machines without TLS only if that is allowed, and warns of it then")
+    @DisplayName("listens on all interfaces without TLS only with plainHttp(), and then warns")
     void needsPlainHttpToListenWithoutTls() {
         try (LogCapture log = new LogCapture();
                 HttpTransport strict =
@@ -94,7 +94,7 @@ class LifecycleTest {
     }
 
     @Test
-    @DisplayName("that is bound holds its port before it is started, and gives it back when it is closed")
+    @DisplayName("holds its port from bind to close")
     void holdsItsPort() throws IOException {
         HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
 
@@ -108,7 +108,7 @@ class LifecycleTest {
     }
 
     @Test
-    @DisplayName("can be started after it could not, for the reason may be gone")
+    @DisplayName("can start after a failed attempt, once its port is free")
     void startsOnceThePortIsFree() throws IOException {
         ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         try (HttpTransport transport = HttpTransport.builder()
@@ -126,7 +126,7 @@ class LifecycleTest {
     @Tag("long")
     @ParameterizedTest(name = "with TLS: {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("is closed within a second with open streams, and leaves no thread behind")
+    @DisplayName("closes promptly with open streams, and leaves no thread behind")
     void closesInTime(boolean secured, @TempDir Path directory) throws IOException {
         awaitNoThreads(TRANSPORT_THREADS);
         Path secret = directory.resolve("secret");
@@ -158,7 +158,7 @@ class LifecycleTest {
     }
 
     @Test
-    @DisplayName("is closed in time while it dials a peer that hangs")
+    @DisplayName("closes promptly while it dials a peer that hangs")
     void closesInTimeWhileDialling() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart()) {
             Server one = Server.start(1);
@@ -172,7 +172,7 @@ class LifecycleTest {
     }
 
     @Test
-    @DisplayName("can be closed without being started, and not started afterwards")
+    @DisplayName("can be closed before it starts, and then cannot start")
     void closesUnstarted() {
         HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
         transport.close();
@@ -182,7 +182,7 @@ class LifecycleTest {
     }
 
     @Test
-    @DisplayName("must be told where to listen, and sane numbers")
+    @DisplayName("refuses a missing listen address and settings out of range")
     void refusesBadSettings() {
         HttpTransport.Builder builder = HttpTransport.builder();
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node 1 is part of a server of the application, which has a page of its own; node 2 is as usual. */
+/** Node 1 is mounted in an application's server, which also serves a page. Node 2 has its own server. */
 @DisplayName("A transport that is mounted in another server")
 @Timeout(60)
 class MountedTest {
@@ -46,7 +46,7 @@ class MountedTest {
     }
 
     @Test
-    @DisplayName("hears and answers its peers, and leaves the rest of the server alone")
+    @DisplayName("exchanges frames with its peers, and leaves the server's other paths alone")
     void sharesAServer() throws Exception {
         HttpServer server = HttpServer.create(loopback(), 0);
         server.setExecutor(threads);
@@ -76,7 +76,7 @@ class MountedTest {
     }
 
     @Test
-    @DisplayName("brings its TLS along")
+    @DisplayName("configures the server's TLS")
     void sharesASecuredServer() throws Exception {
         Path secret = directory.resolve("secret");
         Files.writeString(secret, "0123456789abcdef0123456789abcdef");
@@ -100,7 +100,7 @@ class MountedTest {
     }
 
     @Test
-    @DisplayName("with TLS takes nothing from a server without")
+    @DisplayName("rejects peers if it has TLS but the server does not")
     void keepsItsTls() throws Exception {
         Path secret = directory.resolve("secret");
         Files.writeString(secret, "0123456789abcdef0123456789abcdef");
@@ -111,7 +111,7 @@ class MountedTest {
     }
 
     @Test
-    @DisplayName("refuses a server that has one thread for all requests, which the first stream would occupy")
+    @DisplayName("rejects peers if the server has no executor, because one stream would block it")
     void needsThreads() throws Exception {
         assertRefused(
                 HttpTransport.builder().mounted().build(),
@@ -120,7 +120,7 @@ class MountedTest {
     }
 
     @Test
-    @DisplayName("has no address to listen at")
+    @DisplayName("cannot also have a listen address")
     void hasNoAddress() {
         assertThatThrownBy(() ->
                         HttpTransport.builder().mounted().listen("127.0.0.1:0").build())

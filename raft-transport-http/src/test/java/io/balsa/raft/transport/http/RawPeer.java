@@ -13,13 +13,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Speaks HTTP to a transport by hand, so that it can say what no peer would. */
+/** A hand-written HTTP client, which can send a transport invalid requests. */
 public final class RawPeer implements AutoCloseable {
 
-    /** The head of an answer. */
+    /** The status and headers of a response. */
     public record Response(int status, Map<String, String> headers) {
 
-        /** The permit to open a stream. */
         public String session() {
             return headers.getOrDefault(Hello.SESSION, "none");
         }
@@ -27,7 +26,7 @@ public final class RawPeer implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** After {@code HTTP/1.1} and a space. */
+    /** The offset of the status code, after {@code HTTP/1.1} and a space. */
     private static final int STATUS_AT = 9;
 
     private final Socket socket;
@@ -41,7 +40,7 @@ public final class RawPeer implements AutoCloseable {
         socket.setSoTimeout(TIMEOUT_MILLIS);
     }
 
-    /** The headers of a flawless hello of node 9 to node 1. */
+    /** The headers of a valid hello from node 9 to node 1. */
     public static Map<String, String> hello() {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(Hello.CLUSTER, "test");
@@ -54,7 +53,7 @@ public final class RawPeer implements AutoCloseable {
         return headers;
     }
 
-    /** A flawless hello but for one header. */
+    /** A valid hello with one header replaced or added. */
     static Map<String, String> helloWith(String header, String value) {
         Map<String, String> headers = hello();
         headers.put(header, value);
@@ -70,7 +69,7 @@ public final class RawPeer implements AutoCloseable {
         return readHead();
     }
 
-    /** Says hello and begins a stream. */
+    /** Sends a hello and opens a stream with its session. */
     public void openStream() throws IOException {
         beginStream(sayHello(hello()).session());
     }
@@ -81,7 +80,7 @@ public final class RawPeer implements AutoCloseable {
     }
 
     public void sendChunk(byte[] bytes) throws IOException {
-        // In one write: after half of it the other side may already have seen enough and closed.
+        // One write: the server might close the connection after a partial chunk.
         ByteArrayOutputStream chunk = new ByteArrayOutputStream();
         chunk.writeBytes((Integer.toHexString(bytes.length) + "\r\n").getBytes(StandardCharsets.US_ASCII));
         chunk.writeBytes(bytes);
@@ -93,14 +92,14 @@ public final class RawPeer implements AutoCloseable {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Waits until the other side closes, and tells whether it said nothing before. */
+    /** Waits for a response or the end of the connection, and returns true for the end. */
     public boolean isClosedWithoutResponse() throws IOException {
         try {
             return socket.getInputStream().read() < 0;
         } catch (SocketTimeoutException e) {
             throw new AssertionError("the connection should have been closed", e);
         } catch (IOException e) {
-            return true; // a reset is a way to close
+            return true; // the connection was reset
         }
     }
 
@@ -117,7 +116,7 @@ public final class RawPeer implements AutoCloseable {
         return new Response(Integer.parseInt(lines.get(0).substring(STATUS_AT, STATUS_AT + 3)), headers);
     }
 
-    /** Everything up to the empty line; empty at the end of the stream. */
+    /** Reads up to the empty line after the headers; returns an empty string at the end of the stream. */
     static String readHead(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/** A receiver that remembers what it was given. */
+/** A receiver that records its calls. */
 public final class Recorder implements Receiver {
 
     /** A frame that has arrived. */
@@ -18,7 +18,7 @@ public final class Recorder implements Receiver {
     private final List<NodeId> gone = new ArrayList<>();
     private final Semaphore permit = new Semaphore(1);
 
-    /** Is slow with the next frame, as if a thread had no processor: takes it when {@link #resume} is called. */
+    /** Blocks the delivery of frames until {@link #resume}. */
     public void pause() {
         permit.acquireUninterruptibly();
     }
@@ -27,7 +27,6 @@ public final class Recorder implements Receiver {
         permit.release();
     }
 
-    /** Whether a frame has come that is not taken yet. */
     public boolean hasBlockedFrame() {
         return permit.hasQueuedThreads();
     }

@@ -83,7 +83,7 @@ public final class Server implements AutoCloseable {
         transport.flush();
     }
 
-    /** How the only link is doing. */
+    /** The status of the first link. */
     public LinkStatus link() {
         return transport.links().get(0);
     }

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A peer whose machine hangs: connections are accepted, for the kernel does that, but nothing is read. It may say hello
- * before it falls silent.
- */
+/** A peer that hangs: it accepts connections, as the kernel would, but reads no frames. */
 public final class SilentPeer implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -21,12 +18,12 @@ public final class SilentPeer implements AutoCloseable {
     private final AtomicInteger streams = new AtomicInteger();
     private final String helloResponse;
 
-    /** Not even a hello is answered. */
+    /** Responds to nothing, not even a hello. */
     public static SilentPeer fromTheStart() throws IOException {
         return new SilentPeer("");
     }
 
-    /** Answers hellos as this node, and then reads nothing of the stream. */
+    /** Accepts hellos as this node until a stream opens, and never reads the stream. */
     public static SilentPeer afterHello(long node) throws IOException {
         return new SilentPeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE + ": 1\r\n"
                 + Hello.SESSION + ": 77\r\n\r\n");
@@ -50,7 +47,7 @@ public final class SilentPeer implements AutoCloseable {
         return connections.size();
     }
 
-    /** Ends all connections there are, and goes on to accept others. */
+    /** Closes the open connections, but keeps accepting new ones. */
     public void hangUp() throws IOException {
         for (Socket connection : connections) {
             connection.close();

@@ -26,10 +26,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** An authority for certificates, which signs whatever a test wants. */
+/** A CA that signs any certificate a test needs. */
 public final class TestAuthority {
 
-    /** Somebody's certificate and key, and where they are as PEM files. */
+    /** An issued certificate, its keys, and their PEM files. */
     public record Issued(X509Certificate certificate, KeyPair keys, Path certificateFile, Path keyFile) {}
 
     private static final byte[] SUBJECT_ALTERNATIVE_NAME = {0x55, 0x1d, 0x11};
@@ -59,7 +59,7 @@ public final class TestAuthority {
         writePem(file(), "CERTIFICATE", certificate.getEncoded());
     }
 
-    /** Its own certificate. */
+    /** The PEM file of the CA's own certificate. */
     public Path file() {
         return directory.resolve(name + ".pem");
     }
@@ -76,7 +76,7 @@ public final class TestAuthority {
         }
     }
 
-    /** For a node of the cluster {@code test} on this machine. */
+    /** Issues a certificate for a node of the cluster {@code test} on localhost. */
     public Issued issue(long node) throws GeneralSecurityException, IOException {
         return issue("raft://test/" + node, Duration.ofDays(90));
     }
@@ -101,12 +101,12 @@ public final class TestAuthority {
         return new Issued(signed, own, certificateFile, keyFile);
     }
 
-    /** Everything that {@link Tls#pem} wants. */
+    /** Settings that present this certificate and trust this CA. */
     public Tls tls(Issued issued) {
         return Tls.pem(issued.certificateFile(), issued.keyFile(), file());
     }
 
-    /** The same in a PKCS #12 file, as keytool leaves it. */
+    /** Writes the certificate, its key and this CA to a PKCS #12 file, as keytool would. */
     public Path keyStore(Issued issued, String password) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -120,7 +120,7 @@ public final class TestAuthority {
         return file;
     }
 
-    /** The way of an application that makes its own context; without a certificate if there is none. */
+    /** A context as an application would build it, which trusts this CA and presents the certificate, if any. */
     public SSLContext context(Optional<Issued> issued) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

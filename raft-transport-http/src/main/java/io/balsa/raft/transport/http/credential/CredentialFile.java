@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /** Reads a file of secrets, tokens, keys or certificates in the encodings that editors and shells produce. */
 public final class CredentialFile {
 
-    /** What editors on Windows put first. */
+    /** The mark that Windows editors put at the start of a file. */
     public static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private CredentialFile() {}

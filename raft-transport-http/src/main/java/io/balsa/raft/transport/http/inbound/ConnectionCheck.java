@@ -7,15 +7,14 @@ import io.balsa.raft.transport.http.tls.TlsLayer;
 import java.util.Optional;
 
 /**
- * Whether somebody may speak as the server that he says he is: asked when he says hello, when he opens a stream, and again
- * for as long as it lasts.
+ * Checks that an incoming connection may act as the node it claims to be: at the hello, when it opens a stream, and
+ * periodically while the stream lasts.
  *
- * @param tls how servers prove who they are; empty if they do not
- * @param plainAllowed whether that is good enough for other machines
+ * @param plainAllowed whether other machines may connect if there is no TLS
  */
 public record ConnectionCheck(Optional<TlsLayer> tls, boolean plainAllowed) {
 
-    /** Why he may not; empty if he may. */
+    /** Why the connection is refused; empty if it is accepted. */
     Optional<String> refusalReason(HttpExchange exchange, NodeIdentity sender) {
         if (tls.isPresent()) {
             return exchange instanceof HttpsExchange secured

@@ -11,21 +11,16 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Decides whom we listen to. Safe for any number of threads. */
+/** Accepts or refuses hellos and probes. Thread-safe. */
 public final class HelloHandler {
 
-    /**
-     * Why not.
-     *
-     * @param status of the answer
-     * @param reason in one sentence, which goes into a header
-     */
+    /** An HTTP status, and a one-sentence reason for the response header. */
     private record Refusal(int status, String reason) {}
 
-    /** What a peer is told that asks for a stream which has ended here without its knowing. */
+    /** The response to a probe for a stream that has already ended on this side. */
     private static final String NO_ACTIVE_STREAM = "this session has no active stream";
 
-    /** What the JDK calls the thread that serves all requests if a server has no executor; one stream would occupy it. */
+    /** The JDK thread that serves all requests if the server has no executor. A single stream would block it. */
     private static final String DISPATCHER = "HTTP-Dispatcher";
 
     private final NodeIdentity self;
@@ -37,7 +32,6 @@ public final class HelloHandler {
     private final KnownStores stores = new KnownStores();
     private final RefusalLog refusals;
 
-    /** Tells {@code onAccepted} who has been let in. */
     public HelloHandler(
             NodeIdentity self,
             ProtocolRange protocols,

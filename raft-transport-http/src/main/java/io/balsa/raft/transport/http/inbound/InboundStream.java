@@ -18,19 +18,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * A stream that a peer has opened to us, and the thread that reads it.
+ * A stream that a peer has opened to this node, and the thread that reads it.
  *
- * <p>Any thread may {@link #end} it. Whoever does knows afterwards that nothing of this stream is delivered any more, so
- * that the next stream of the same peer cannot be mixed with it.
+ * <p>Any thread may call {@link #end}. Afterwards the stream delivers no more frames, so they cannot interleave with
+ * those of the peer's next stream.
  */
 final class InboundStream {
 
     
 
-    /** When the last keep-alive was sent, by the peer's clock, and when it came, by ours. */
+    /** When the last keep-alive was sent, by the peer's clock, and received, by this node's. */
     private record Echo(long sentNanos, long receivedNanos) {}
 
-    /** Longer than a receiver that keeps its word ever needs for a frame. */
+    /** How long {@link #end} waits for a delivery. Only a receiver that blocks, against its contract, takes longer. */
     private static final long MAX_DELIVERY_MILLIS = 200;
 
     private final Hello hello;
@@ -39,15 +39,13 @@ final class InboundStream {
     private final Thread reader = Thread.currentThread();
     private final ReentrantLock delivering = new ReentrantLock();
     private boolean finished;
-    private long unreportedBytes; // of the reader, since it last told
+    private long unreportedBytes; // used only by the reader thread
     private volatile boolean ended;
     private volatile long lastActivityNanos = System.nanoTime();
     private volatile Echo echo = new Echo(0, 0);
 
     /**
-     * For the calling thread to {@link #read}.
-     *
-     * @param authorized whether whoever has opened it may still do so
+     * Creates a stream that the calling thread must {@link #read}. {@code authorized} rechecks the peer's credentials.
      */
     InboundStream(Hello hello, long session, BooleanSupplier authorized) {
         this.hello = hello;
@@ -71,13 +69,13 @@ final class InboundStream {
         return authorized.getAsBoolean();
     }
 
-    /** What to tell the peer of this stream. */
+    /** The acknowledgement of this stream, for the next keep-alive to the peer. */
     KeepAlive.Ack ack() {
         Echo last = echo;
         return new KeepAlive.Ack(session, last.sentNanos, System.nanoTime() - last.receivedNanos);
     }
 
-    /** When the last bytes came, whatever they were: a large frame may take long to be complete. */
+    /** When bytes last arrived. Partial frames count, because a large frame may take long to arrive. */
     long lastActivityNanos() {
         return lastActivityNanos;
     }
@@ -87,9 +85,9 @@ final class InboundStream {
     }
 
     /**
-     * Reads until the stream ends, or is ended, or something comes that is no frame.
+     * Delivers frames until either side ends the stream.
      *
-     * @throws IOException unless the stream ended between two runs of frames
+     * @throws IOException unless the peer ended the stream between two runs
      */
     void read(InputStream body, int maxFrameBytes, StreamListener listener, Receiver receiver) throws IOException {
         FrameReader frames = new FrameReader(new CountingInputStream(body), maxFrameBytes);
@@ -102,7 +100,7 @@ final class InboundStream {
         }
     }
 
-    /** This frame, and those behind it that are here already: a lock for each would cost as much as all the rest. */
+    /** Delivers this frame and all buffered ones under one lock; locking for each would double the cost. */
     private void deliver(WireFrame first, FrameReader frames, StreamListener listener, Receiver receiver) throws IOException {
         int count = 0;
         delivering.lock();
@@ -138,24 +136,24 @@ final class InboundStream {
         delivering.lock();
         try {
             finished = true;
-            // Whoever wanted to interrupt this stream has done so by now; the next request of this thread is not meant.
+            // Clear an interrupt from end(), so that it does not hit this thread's next request.
             Thread.interrupted();
         } finally {
             delivering.unlock();
         }
     }
 
-    /** Whether we have ended it, and not the peer. */
+    /** Whether this node, rather than the peer, ended the stream. */
     boolean isEnded() {
         return ended;
     }
 
-    /** Lets nothing more be delivered, but for what is being delivered just now. */
+    /** Stops delivery after the current frame, without waiting for it. */
     void stopDelivery() {
         ended = true;
     }
 
-    /** Ends the stream. The reader is interrupted, which closes the connection, but never while the receiver is at work. */
+    /** Waits for the current delivery, then interrupts the reader thread, which closes the connection. */
     void end() {
         ended = true;
         boolean locked = false;
@@ -175,7 +173,7 @@ final class InboundStream {
         }
     }
 
-    /** Notes when bytes come, and how many. */
+    /** Records when bytes arrive, and how many. */
     private final class CountingInputStream extends FilterInputStream {
 
         CountingInputStream(InputStream in) {

@@ -7,29 +7,25 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** All streams that lead to us: at most one of each kind from each peer. Safe for any number of threads. */
+/** The open inbound streams: at most one of each kind from each peer. Thread-safe. */
 public final class InboundStreams {
 
-    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // string keys need no linking
+    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // by keyOf
     private final long silenceNanos;
     private volatile boolean closed;
 
-    /** Streams count as heard if something came in the last so many nanoseconds. */
+    /** A stream is active if it received bytes within the last {@code silenceNanos}. */
     public InboundStreams(long silenceNanos) {
         this.silenceNanos = silenceNanos;
     }
 
-    /**
-     * Puts a stream in the place of the one that the same peer had opened before; that one is over when this returns.
-     *
-     * @return false if all have been ended for good
-     */
+    /** Registers a stream and ends the peer's previous one of the same kind. Returns false after {@link #close}. */
     boolean add(InboundStream stream) {
         InboundStream before = current.put(keyOf(stream), stream);
         if (before != null) {
             before.end();
         }
-        if (closed) { // looked at last: either we see it, or whoever ends all sees the stream
+        if (closed) { // checked after the put: either this thread sees the flag, or close() sees the stream
             remove(stream);
         }
         return !closed;
@@ -39,24 +35,24 @@ public final class InboundStreams {
         current.remove(keyOf(stream), stream);
     }
 
-    /** Whether a peer has a stream to us, silent or not. */
+    /** Whether this peer has an open stream, active or not. */
     public boolean isOpenFrom(NodeId peer) {
         return any(stream -> stream.peer().equals(peer));
     }
 
-    /** Whether something came on the stream of this session lately. */
+    /** Whether the stream of this session is open and active. */
     boolean isActive(long session) {
         return any(stream -> stream.session() == session && isActive(stream));
     }
 
-    /** Whether another process with the same id is talking to us right now, be it with the same store or another. */
+    /** Whether another process with the sender's node id has an active stream, whatever its store id. */
     boolean hasDuplicateProcess(Hello hello) {
         return any(stream -> stream.peer().equals(hello.sender().node())
                 && stream.hello().incarnation() != hello.incarnation()
                 && isActive(stream));
     }
 
-    /** What to tell a peer now. */
+    /** A keep-alive that acknowledges the peer's active streams. */
     public KeepAlive keepAliveFor(NodeId peer) {
         return new KeepAlive(
                 System.nanoTime(),
@@ -66,12 +62,12 @@ public final class InboundStreams {
                         .toList());
     }
 
-    /** Ends those of peers whose certificates are not good enough any more. */
+    /** Ends the streams of peers whose certificates are no longer accepted. */
     public void endUnauthorized() {
         current.values().stream().filter(stream -> !stream.isAuthorized()).forEach(InboundStream::end);
     }
 
-    /** Ends those that nothing has come on since before then. */
+    /** Ends the streams that have received nothing since this {@link System#nanoTime}. */
     public void endSilentSince(long nanos) {
         current.values().stream()
                 .filter(stream -> stream.lastActivityNanos() - nanos < 0)
@@ -82,10 +78,10 @@ public final class InboundStreams {
         current.values().forEach(InboundStream::resetSilence);
     }
 
-    /** Ends all, for good. */
+    /** Ends all streams and refuses new ones. */
     public void close() {
         closed = true;
-        current.values().forEach(InboundStream::stopDelivery); // first all of them, then one waits for each
+        current.values().forEach(InboundStream::stopDelivery); // all at once, because end() may wait for each
         current.values().forEach(InboundStream::end);
     }
 

@@ -6,10 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * With which store each server has come, since this one was started. One that comes back with another store has lost its
- * log and its votes: the consensus core does not count it until it has caught up, and whoever runs the cluster should know.
- *
- * <p>Safe for any number of threads.
+ * The store id that each peer last presented. A peer that returns with another id has lost its log and votes. The
+ * consensus core handles that; this class only lets the transport warn the operator. Thread-safe.
  */
 final class KnownStores {
 
@@ -17,7 +15,7 @@ final class KnownStores {
 
     private final Map<NodeId, Long> stores = new LinkedHashMap<>();
 
-    /** Remembers the store of a server; true if it had another one when it last came. */
+    /** Records a peer's store id, and returns whether it differs from the previous one. */
     synchronized boolean replaces(NodeIdentity server) {
         if (stores.size() >= MAX_SERVERS && !stores.containsKey(server.node())) {
             return false;

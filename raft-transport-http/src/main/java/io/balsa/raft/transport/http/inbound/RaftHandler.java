@@ -6,15 +6,10 @@ import io.balsa.raft.transport.http.wire.Hello;
 import java.io.IOException;
 import java.net.URI;
 
-/**
- * All that is below its path.
- *
- * @param hello decides who may open a stream
- * @param stream reads it
- */
+/** Routes the requests below the transport's path to the hello and stream handlers. */
 public record RaftHandler(HelloHandler hello, StreamHandler stream) implements HttpHandler {
 
-    /** What there is while no transport runs. */
+    /** The handler of a transport that is not running. */
     public static final HttpHandler UNAVAILABLE = exchange -> {
         exchange.getResponseHeaders().set(Hello.REASON, "this server has not been started yet, or is closed");
         respond(exchange, Hello.UNAVAILABLE);
@@ -33,7 +28,7 @@ public record RaftHandler(HelloHandler hello, StreamHandler stream) implements H
         }
     }
 
-    /** An answer without a body, which is one packet. */
+    /** Sends a response without a body, which fits in one packet. */
     static void respond(HttpExchange exchange, int status) throws IOException {
         try (exchange) {
             exchange.sendResponseHeaders(status, -1);

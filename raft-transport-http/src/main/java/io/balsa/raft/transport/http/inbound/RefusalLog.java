@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says who is turned away, and why. As anybody may be who can reach the port, and may call himself what he likes, it says so once in ten
- * minutes for each, and no more than a line in ten seconds when there are many.
+ * Logs refused clients. Any client that reaches the port can cause a refusal under any name, so the log is
+ * rate-limited: each client and reason once in ten minutes and, after a burst, one line in ten seconds overall.
  *
- * <p>Safe for any number of threads. Knows nothing of the transport, which must not be held by its HTTP client.
+ * <p>Thread-safe. The HTTP client references this log, so it must not reference the transport.
  */
 public final class RefusalLog {
 
@@ -22,7 +22,7 @@ public final class RefusalLog {
 
     private final NodeId self;
     private final Map<String, Long> loggedAtNanos = new LinkedHashMap<>();
-    private long nextLineAtNanos; // lines are paid for in advance, by time
+    private long nextLineAtNanos; // a token bucket: each line moves this time forward
     private long suppressed;
 
     public RefusalLog(NodeId self) {
@@ -30,7 +30,6 @@ public final class RefusalLog {
         this.nextLineAtNanos = System.nanoTime() - BURST_LINES * NANOS_PER_LINE;
     }
 
-    /** Somebody is turned away. */
     public void refused(String client, String reason) {
         refused(client, reason, System.nanoTime());
     }
@@ -57,7 +56,7 @@ public final class RefusalLog {
         LOG.warn("{}: rejected {}: {}{}", self, client, reason, others);
     }
 
-    /** He was let in: should he be refused once more, that is news. */
+    /** Forgets a client that has been accepted, so that its next refusal is logged at once. */
     synchronized void forget(String client) {
         loggedAtNanos.keySet().removeIf(subject -> subject.startsWith(client + ": "));
     }

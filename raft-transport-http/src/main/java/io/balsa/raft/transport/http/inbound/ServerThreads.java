@@ -10,21 +10,18 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of our HTTP server: one for each request that is being served, and a stream is a request that lasts. Beyond
- * the bound the server closes new connections. They are platform threads, for on virtual ones a stream has three times
- * the latency.
+ * The thread pool of the standalone server: one thread per request, and so per open stream. When it is full, the server
+ * closes new connections. It uses platform threads, because virtual ones triple a stream's latency.
  *
- * <p>The JDK's server gives no time limit to a peer that sends half a request and then nothing, so we do: whoever has not
- * been admitted in time is interrupted, which closes its connection.
- *
- * <p>Safe for any number of threads.
+ * <p>The JDK's server has no timeout for a client that stalls in mid-request. So a thread whose request is not
+ * {@linkplain #admit admitted} in time is interrupted, which closes its connection. Thread-safe.
  */
 public final class ServerThreads extends ThreadPoolExecutor {
 
-    /** For connections that do not say at once what they want. */
+    /** Threads for requests that have not been admitted yet. */
     private static final int SPARE_THREADS = 256;
 
-    /** Two streams, the two that follow them while the old ones end, and a hello. */
+    /** Two streams, their two replacements while the old ones end, and a hello. */
     private static final int THREADS_PER_PEER = 5;
 
     private static final int IDLE_SECONDS = 30;
@@ -45,17 +42,17 @@ public final class ServerThreads extends ThreadPoolExecutor {
                 });
     }
 
-    /** Makes room for the streams of so many peers. */
+    /** Sizes the pool for this many peers. */
     public void expectPeers(int count) {
         setMaximumPoolSize(SPARE_THREADS + THREADS_PER_PEER * count);
     }
 
-    /** The request that the calling thread serves may take as long as it likes. */
+    /** Exempts the calling thread's request from the timeout. */
     void admit() {
         notAdmittedSinceNanos.remove(Thread.currentThread());
     }
 
-    /** Ends requests that have waited for their admission since before then. */
+    /** Ends the requests that began before this {@link System#nanoTime} and have not been admitted. */
     public void endRequestsNotAdmittedSince(long nanos) {
         notAdmittedSinceNanos.forEach((thread, since) -> {
             if (since - nanos < 0) {
@@ -64,7 +61,7 @@ public final class ServerThreads extends ThreadPoolExecutor {
         });
     }
 
-    /** Whoever has said nothing for longest makes room for the next, or strangers could keep servers out by saying nothing. */
+    /** Frees a thread for the next connection, so that stalled clients cannot lock out the peers. */
     private void endOldestNotAdmitted() {
         notAdmittedSinceNanos.entrySet().stream()
                 .max(Comparator.comparingLong(entry -> System.nanoTime() - entry.getValue()))
@@ -72,7 +69,7 @@ public final class ServerThreads extends ThreadPoolExecutor {
     }
 
     private void endRequest(Thread thread, long since) {
-        // If the thread has just gone on to another request, that one is hit: a connection is made again.
+        // If the thread has just taken another request, this ends that one instead; its client reconnects.
         if (notAdmittedSinceNanos.remove(thread, since)) {
             thread.interrupt();
         }

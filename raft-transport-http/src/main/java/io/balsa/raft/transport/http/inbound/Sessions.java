@@ -7,10 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Permits to open a stream: handed out by a hello, good for one stream. The oldest are forgotten where there are too many,
- * so that saying hello for ever costs no memory.
- *
- * <p>Safe for any number of threads.
+ * The sessions that hellos have granted and no stream has used yet. A session opens one stream. The oldest are evicted,
+ * so repeated hellos cannot exhaust memory. Thread-safe.
  */
 public final class Sessions {
 
@@ -19,7 +17,7 @@ public final class Sessions {
     private final SecureRandom random = new SecureRandom();
     private final Map<Long, Hello> unused = new LinkedHashMap<>();
 
-    /** A new permit for the sender of this hello. */
+    /** Grants a session to the sender of this hello. */
     synchronized long open(Hello hello) {
         if (unused.size() == MAX_UNUSED) {
             unused.remove(unused.keySet().iterator().next());
@@ -29,7 +27,7 @@ public final class Sessions {
         return session;
     }
 
-    /** The hello that this permit was given for; takes the permit away. */
+    /** Consumes a session, and returns the hello that it was granted to. */
     synchronized Optional<Hello> redeem(long session) {
         return Optional.ofNullable(unused.remove(session));
     }

@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The HTTP server that a transport has to itself. It holds its port from the beginning and answers once it is started. */
+/** The HTTP server of a transport that is not mounted. It holds its port once bound, and serves once started. */
 public final class StandaloneServer {
 
-    /** Settings of the JDK's server that are good for short requests only, and end our streams. */
+    /** Time limits of the JDK's server that suit only short requests, and would end streams. */
     private static final List<String> REQUEST_LIMITS =
             List.of("sun.net.httpserver.maxReqTime", "sun.net.httpserver.maxRspTime");
 
-    /** Beyond it, whoever connects waits a second: about as long as he is ready to. */
+    /** If the backlog is full, a client retries after one second, which is its whole default connect timeout. */
     private static final int BACKLOG = 1024;
 
     private final HttpServer server;
@@ -38,9 +38,9 @@ public final class StandaloneServer {
     }
 
     /**
-     * Takes the port.
+     * Binds the port.
      *
-     * @throws TransportException in a sentence, if that is not possible or not wise
+     * @throws TransportException with a message for operators, if that fails or would expose the port without TLS
      */
     public static StandaloneServer bind(Address wanted, Optional<TlsLayer> tls, boolean plainAllowed) {
         InetSocketAddress resolved = wanted.resolved();
@@ -109,7 +109,7 @@ public final class StandaloneServer {
         return message;
     }
 
-    /** With the port that is really bound. */
+    /** The listen address, with the port actually bound. */
     public Address address() {
         return address;
     }
@@ -125,7 +125,7 @@ public final class StandaloneServer {
         started = true;
     }
 
-    /** Why no connection is accepted any more. */
+    /** Why the server no longer accepts connections; empty while it does. */
     public Optional<String> failure() {
         return JdkThreads.failureOf(dispatchers);
     }
@@ -146,7 +146,7 @@ public final class StandaloneServer {
     /** Returns at once if no request is being served. */
     public void stop() {
         if (!started) {
-            server.start(); // its selector lets go of the port only while it runs
+            server.start(); // only a running selector releases the port
         }
         server.stop(0);
     }

@@ -9,12 +9,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Reads the streams of peers, each on the thread that serves the request, for as long as it lasts.
+ * Reads each inbound stream on the thread that serves its request, until the stream ends. Thread-safe.
  *
- * <p>It never answers, and always throws in the end: the client does not look at an answer before it has sent its body, but
- * a handler that throws makes the server close the connection, and that it sees at once.
- *
- * <p>Safe for any number of threads.
+ * <p>The handler always ends by throwing. The client would not read a response before it has sent the whole body, but
+ * an exception makes the server close the connection, which the client notices at once.
  */
 public final class StreamHandler {
 

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before the next dial: a random part of a bound that doubles with each failure ("full jitter"), so that
- * servers that lost one another at the same moment do not come back at the same moment.
+ * The delay before the next dial: a random fraction of a bound that doubles with each failure ("full jitter"), so that
+ * nodes that were disconnected together do not all reconnect at once.
  *
- * <p>For one thread at a time, and so is the random source that several of these may share.
+ * <p>Not thread-safe. Instances that share a random source must be used by the same thread.
  */
 final class Backoff {
 
@@ -22,7 +22,6 @@ final class Backoff {
         this.bound = bounds.min();
     }
 
-    /** How long to wait this time. */
     long nextNanos() {
         long nanos = random.nextLong(bound.toNanos()) + 1;
         Duration doubled = bound.multipliedBy(2);
@@ -30,7 +29,6 @@ final class Backoff {
         return nanos;
     }
 
-    /** A dial has succeeded: begins again with the smallest bound. */
     void reset() {
         bound = bounds.min();
     }

@@ -9,13 +9,12 @@ import java.security.cert.CertificateException;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLException;
 
-/** Says for an operator why a request failed: the client's own messages are often empty, or about its insides. */
+/** Explains a failed request to operators. The JDK client's own messages are often empty or about its internals. */
 final class DialFailure {
 
-    /** All that is known of a connection that ended. */
     static final String CLOSED = "the connection was closed";
 
-    /** It may tell so by an alert, or just close: which of the two arrives is chance. */
+    /** A peer that rejects a certificate sends an alert and closes; either may be noticed first. */
     static final String NOT_ACCEPTED =
             "the peer aborted the TLS handshake, probably rejecting this node's certificate; see the peer's log";
 
@@ -40,7 +39,7 @@ final class DialFailure {
         return cause instanceof IOException ? CLOSED : "the request failed: " + cause;
     }
 
-    /** Empty if it says nothing by itself. */
+    /** Returns an empty string if this cause explains nothing. */
     private static String ofCause(Throwable cause) {
         String message = CertificateText.printable(String.valueOf(cause.getMessage()));
         if (cause instanceof CertificateException) {

@@ -24,9 +24,8 @@ import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLSession;
 
 /**
- * The requests a server makes of its peers. One for a transport; safe for any number of threads, and never blocks.
- *
- * <p>Cancelling a returned future ends its exchange.
+ * Sends a transport's requests to its peers. Thread-safe; never blocks. Cancelling a returned future aborts its
+ * request.
  */
 public final class Dialer {
 
@@ -49,7 +48,7 @@ public final class Dialer {
 
     private PeerClient newClient() {
         HttpClient.Builder settings = HttpClient.newBuilder()
-                // By default each connection would begin with an attempt to upgrade, which a stream can never complete.
+                // By default the client tries to upgrade to HTTP/2, which an endless request never completes.
                 .version(HttpClient.Version.HTTP_1_1)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .followRedirects(HttpClient.Redirect.NEVER)
@@ -75,8 +74,8 @@ public final class Dialer {
     }
 
     /**
-     * From now on connects with the certificates of the moment, and uses no connection that was made before. The streams that
-     * are open stay so, and the client that serves them ends with the last of them.
+     * Switches to a new client, so that new requests use the current certificates instead of a pooled connection. Open
+     * streams continue, and the old client stops after the last of them.
      */
     public synchronized void renew() {
         PeerClient before = client;
@@ -107,12 +106,12 @@ public final class Dialer {
         return client.jdkClient();
     }
 
-    /** Asks to be let in; {@link #grantedSession} reads the answer. */
+    /** Requests a session; pass the response to {@link #grantedSession}. */
     CompletableFuture<HttpResponse<Void>> hello(Address address, NodeId peer, StreamKind kind) {
         return client.send(() -> helloRequest(address, peer, kind).build());
     }
 
-    /** Asks whether a stream is still heard; {@link #isActive} reads the answer. */
+    /** Asks whether the peer still receives a stream; pass the response to {@link #isActive}. */
     CompletableFuture<HttpResponse<Void>> probe(Address address, NodeId peer, StreamKind kind, long session) {
         return client.send(() -> helloRequest(address, peer, kind)
                 .header(Hello.SESSION, Hello.hex(session))
@@ -122,7 +121,7 @@ public final class Dialer {
     /** Opens a stream; the future completes when it has ended. */
     CompletableFuture<HttpResponse<Void>> stream(Address address, NodeId peer, long session, FramePublisher frames) {
         tls.ifPresent(layer -> layer.expect(address, peer));
-        // No timeout here: it would end the stream, however busy.
+        // A request timeout would end even a busy stream.
         return client.send(
                 () -> HttpRequest.newBuilder(uri(address, Hello.STREAM_PATH + "?session=" + Hello.hex(session)))
                         .POST(BodyPublishers.fromPublisher(frames))
@@ -144,7 +143,6 @@ public final class Dialer {
                 .header(Hello.STREAM, kind.label());
     }
 
-    /** Whether what is sent goes through TLS. */
     boolean encrypts() {
         return tls.isPresent();
     }
@@ -153,11 +151,7 @@ public final class Dialer {
         return address.uri(tls.isPresent(), pathAndQuery);
     }
 
-    /**
-     * The session that this answer to a hello permits to open.
-     *
-     * @throws HelloRefusedException if it permits none
-     */
+    /** Returns the session that a hello's response grants, or throws with the reason why it grants none. */
     long grantedSession(HttpResponse<Void> response, NodeId peer) throws HelloRefusedException {
         Optional<String> refusal = response.sslSession().flatMap(session -> refusalReason(session, peer));
         if (refusal.isPresent()) {
@@ -185,12 +179,12 @@ public final class Dialer {
         return tls.flatMap(layer -> layer.refusalReason(session, self.cluster(), peer));
     }
 
-    /** Whether this answer to a probe says that the stream is heard. */
+    /** Whether a probe's response confirms that the peer receives the stream. */
     static boolean isActive(HttpResponse<Void> response) {
         return response.statusCode() == Hello.ACCEPTED;
     }
 
-    /** Why no answer came to a hello, for an operator. */
+    /** Explains to operators why a hello got no response. */
     String describe(Throwable failure) {
         String description = DialFailure.describe(failure);
         if (description.equals(DialFailure.CLOSED)) {

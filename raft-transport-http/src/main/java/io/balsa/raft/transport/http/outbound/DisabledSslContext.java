@@ -12,8 +12,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * For a client that speaks plain HTTP only. One that is given no context makes the JDK's own, whether it needs it or not: more
- * than a hundred certificates are read for that and all of TLS is loaded, which takes much longer than all else in the client.
+ * The context of a plain HTTP client. Without one, the client creates the JDK's default context, which loads the TLS
+ * classes and over a hundred CA certificates and so dominates the client's startup time.
  */
 final class DisabledSslContext extends SSLContext {
 
@@ -62,7 +62,6 @@ final class DisabledSslContext extends SSLContext {
             throw unsupported();
         }
 
-        /** Whoever looks what it can do finds nothing. */
         @Override
         protected SSLParameters engineGetDefaultSSLParameters() {
             return new SSLParameters(new String[0], new String[0]);

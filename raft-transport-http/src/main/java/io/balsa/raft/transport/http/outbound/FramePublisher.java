@@ -17,26 +17,24 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one endless request: whatever waits in the queue, as soon as the HTTP client asks for more.
+ * The body of a stream's endless request: publishes queued frames whenever the HTTP client requests more. The client
+ * requests one buffer at a time, so each buffer takes all queued frames, up to {@link SendBuffers#MAX_BYTES}.
  *
- * <p>The client asks for one buffer at a time, so a buffer is what is sent at once: it holds all that waits, up to
- * {@link SendBuffers#MAX_BYTES}.
- *
- * <p>Safe for any number of threads: whoever finds nobody at work does the work, for all that come meanwhile.
+ * <p>Thread-safe. One calling thread at a time drains the queue, also on behalf of threads that call meanwhile.
  */
 final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscription {
 
-    /** What happens to a stream. Called by any thread; must not block. */
+    /** Observes the stream. Called by any thread; must not block. */
     interface Listener {
 
-        /** The connection is there, and frames flow from now on. */
+        /** The connection is open, and frames can be sent. */
         void onOpen();
 
-        /** The connection has ended, or never will be. */
+        /** The connection has ended or could not be opened. */
         void onClosed();
     }
 
-    /** What a second subscriber gets, who is turned away at once. */
+    /** The subscription of a second subscriber, which is rejected at once. */
     private static final class NoSubscription implements Flow.Subscription {
         @Override
         public void request(long count) {}
@@ -47,7 +45,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
 
     private static final int WITHOUT_LIMIT = Integer.MAX_VALUE;
 
-    /** Written by the thread that flushes: to wake another one costs more than to write a second buffer. */
+    /** How many buffers the flushing thread writes itself: waking another thread costs more than a second write. */
     private static final int FLUSHED_BUFFERS = 2;
 
     private final FrameQueue queue;
@@ -62,7 +60,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private final AtomicInteger calls = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean finishing;
-    private int framesBegun; // of the thread at work, since the last buffer
+    private int framesBegun; // since the last buffer; used only by the draining thread
 
     FramePublisher(FrameQueue queue, SendBuffers buffers, LinkCounters counters, Executor executor, Listener listener) {
         this.queue = queue;
@@ -72,13 +70,10 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         this.listener = listener;
     }
 
-    /**
-     * Sends what waits, or sees to it that it is sent. At most two buffers are written by the calling thread, which costs system
-     * calls but saves waking another thread; what is more than that is left to another.
-     */
+    /** Sends the queued frames. The calling thread writes up to two buffers, and the executor writes the rest. */
     void flush() {
         if (demand.get() == 0 || !hasPendingBytes()) {
-            return; // the client's next request for more will find it
+            return; // the client's next request drains the queue
         }
         // A write by an interrupted thread would close the connection.
         if (Thread.currentThread().isInterrupted()) {
@@ -88,28 +83,26 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         }
     }
 
-    /** Sends this before anything else; if the last one still waits it is replaced. */
+    /** Sends a keep-alive ahead of all queued frames, replacing one that is still unsent. */
     void keepAlive(ByteBuffer payload) {
         keepAlive.set(payload);
         flush();
     }
 
-    /**
-     * Ends the stream after the frame that is being sent: what waits in the queue is for the next one. Returns at once.
-     */
+    /** Ends the stream after the current frame, and leaves the queue for the next stream. Does not wait. */
     void finish() {
         finishing = true;
         runOnExecutor(() -> drain(WITHOUT_LIMIT));
     }
 
-    /** Sends nothing any more. */
+    /** Stops sending at once. */
     void close() {
         closed.set(true);
     }
 
     @Override
     public void subscribe(Flow.Subscriber<? super ByteBuffer> newSubscriber) {
-        // The client may subscribe again to send the body once more, but this body exists only once.
+        // The client may subscribe again to retry the request, but a stream cannot be replayed.
         if (!subscriber.compareAndSet(null, newSubscriber)) {
             newSubscriber.onSubscribe(new NoSubscription());
             newSubscriber.onError(new IllegalStateException("a stream of frames cannot be sent twice"));
@@ -149,7 +142,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         }
     }
 
-    /** For the one thread that has raised {@code calls} from 0, or took over from it. */
+    /** Runs only on the thread that raised {@code calls} from 0, or on the executor thread that continues for it. */
     private void work(int maxBuffers, int callsSeen) {
         int buffersLeft = maxBuffers;
         int seen = callsSeen;
@@ -189,11 +182,11 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         try {
             client.onNext(buffer);
         } catch (RuntimeException e) {
-            cancel(); // never reaches whoever sends: for him it is a lost connection
+            cancel(); // the sender sees a lost connection, never an exception
         }
     }
 
-    /** What waits, as far as it fits into a buffer; null if there is nothing to send. */
+    /** Fills a buffer with as much pending data as fits; returns null if there is none. */
     private @Nullable ByteBuffer nextBuffer() {
         synchronized (queue) {
             boolean takesNewFrames = !finishing;
@@ -216,13 +209,13 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         return queue.bytes() + (pending == null ? 0 : pending.remaining() + WireFrame.OVERHEAD_BYTES);
     }
 
-    /** Returns false if it did not fit. */
+    /** Returns false if the keep-alive did not fit. */
     private boolean writeKeepAlive(ByteBuffer out) {
         ByteBuffer pending = keepAlive.getAndSet(null);
         return pending == null || encoder.write(FrameType.KEEP_ALIVE, 0, List.of(pending), pending.remaining(), out);
     }
 
-    /** Returns false if there was no frame, or not all of it fitted. */
+    /** Returns false if the queue is empty or the frame did not fit. */
     private boolean writeNext(ByteBuffer out) {
         Frame frame = queue.poll();
         if (frame == null) {

@@ -13,15 +13,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames that wait for one stream: in order within a lane, those of a more urgent lane first, each lane bounded in
- * bytes; save that of heartbeats only the newest of each group waits.
+ * The send queue of one stream. More urgent lanes are polled first. Each lane is FIFO and bounded in bytes, except the
+ * heartbeat lane, which keeps only the newest frame of each group.
  *
- * <p>Any number of threads may offer, and never wait. Whoever polls holds the queue's monitor, for as many frames as it needs at
- * once.
+ * <p>Any thread may offer, without blocking. The polling thread must hold the queue's monitor.
  */
 final class FrameQueue {
 
-    /** What waits in a lane. */
     private interface LaneQueue {
 
         boolean offer(Frame frame);
@@ -29,22 +27,22 @@ final class FrameQueue {
         @Nullable
         Frame poll();
 
-        /** See {@link FrameQueue#bytes}. */
         int bytes();
     }
 
     /**
-     * Whoever offers puts a frame on top of a pile; whoever polls takes the whole pile, and turns it over.
+     * A FIFO lane. Producers push onto a lock-free stack; the consumer takes the whole stack and reverses it.
      *
-     * <p>What several threads write to is dear, so the pile is all that they do. Bytes are counted as TCP does, by their place in
-     * the stream of all that was ever offered: the top of the pile knows where that ends. Places wrap around, differences do not.
+     * <p>Contended writes are expensive, so producers write only the top of the stack. Instead of updating a shared
+     * byte counter, each node holds its end offset among all bytes ever offered, like a TCP sequence number. The lane's
+     * size is the difference of two offsets, which stays correct when they wrap around.
      */
     private static final class InOrder implements LaneQueue {
 
         private static final class Node {
-            private final @Nullable Frame frame; // null at the bottom of the pile
+            private final @Nullable Frame frame; // null in the sentinel at the bottom of the stack
             private int end;
-            private @Nullable Node next; // the one before while it is on the pile, later the one after
+            private @Nullable Node next; // the older node while on the stack, the newer one in a batch
 
             Node(@Nullable Frame frame, int end) {
                 this.frame = frame;
@@ -53,8 +51,8 @@ final class FrameQueue {
         }
 
         /**
-         * A pile that was turned over. It has an object of its own, which is young as its nodes are: to refer to them from an
-         * old object costs a memory barrier each time, by the rules of the collector.
+         * A reversed stack. Its head is in a new object, because each store of a young node into an old one costs a GC
+         * barrier.
          */
         private static final class Batch {
             private @Nullable Node oldest;
@@ -62,7 +60,7 @@ final class FrameQueue {
 
         private final int maxBytes;
         private final AtomicReference<Node> stack = new AtomicReference<>(new Node(null, 0));
-        private final AtomicInteger polledEnd = new AtomicInteger(); // written by whoever polls
+        private final AtomicInteger polledEnd = new AtomicInteger(); // written only by the consumer
         private Batch batch = new Batch();
 
         InOrder(int maxBytes) {
@@ -76,7 +74,7 @@ final class FrameQueue {
             Node top;
             do {
                 top = top();
-                // Read after the top: if that is the top still, this is how much there is; if not, there is more.
+                // Read after the top. If the top has changed since, this underestimates, but then the CAS fails.
                 int waiting = top.end - polledEnd.get();
                 if (waiting > maxBytes - bytes) {
                     return false;
@@ -124,7 +122,7 @@ final class FrameQueue {
 
         @Override
         public int bytes() {
-            int end = polledEnd.get(); // first, for it never overtakes the other
+            int end = polledEnd.get(); // read first, so that the difference is never negative
             return top().end - end;
         }
     }
@@ -159,7 +157,7 @@ final class FrameQueue {
 
         @Override
         public int bytes() {
-            int counted = bytes.get(); // before it can be polled
+            int counted = bytes.get(); // a frame is counted before it is in the map
             return counted == 0 || !newest.keySet().iterator().hasNext() ? 0 : counted;
         }
     }
@@ -167,14 +165,14 @@ final class FrameQueue {
     private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
     private final LaneQueue[] byUrgency;
 
-    /** A queue with these lanes only. */
+    /** Creates a queue that has only the given lanes. */
     FrameQueue(Map<Lane, Integer> maxBytesByLane) {
         maxBytesByLane.forEach((lane, maxBytes) ->
                 lanes.put(lane, lane == Lane.HEARTBEAT ? new NewestOfEachGroup() : new InOrder(maxBytes)));
         byUrgency = lanes.values().toArray(LaneQueue[]::new);
     }
 
-    /** Puts a frame at the end of its lane, or tells that there is no room. */
+    /** Appends a frame to its lane; returns false if the lane is full. */
     boolean offer(Frame frame) {
         return queueOf(frame.lane()).offer(frame);
     }
@@ -192,10 +190,10 @@ final class FrameQueue {
         return waiting;
     }
 
-    /** The most urgent frame that waits longest, or null. The caller holds this queue's monitor. */
+    /** Removes the oldest frame of the most urgent non-empty lane, if any. The caller holds this queue's monitor. */
     @Nullable
     Frame poll() {
-        assert Thread.holdsLock(this) : "another thread may poll as well";
+        assert Thread.holdsLock(this) : "the caller must hold the queue's monitor";
         for (LaneQueue lane : byUrgency) {
             Frame frame = lane.poll();
             if (frame != null) {
@@ -205,10 +203,7 @@ final class FrameQueue {
         return null;
     }
 
-    /**
-     * Bytes on the wire of all that waits, at most, and perhaps of some that is being polled; 0 if and only if there is nothing to be
-     * polled.
-     */
+    /** An upper bound on the wire size of the queued frames; 0 exactly if there is nothing to poll. */
     long bytes() {
         long sum = 0;
         for (LaneQueue lane : byUrgency) {
@@ -217,7 +212,7 @@ final class FrameQueue {
         return sum;
     }
 
-    /** Throws away what waits, and tells how many frames that were. */
+    /** Discards all queued frames and returns their number. */
     synchronized int clear() {
         int count = 0;
         while (poll() != null) {

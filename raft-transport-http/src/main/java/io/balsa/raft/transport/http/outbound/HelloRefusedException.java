@@ -2,7 +2,7 @@ package io.balsa.raft.transport.http.outbound;
 
 import java.io.IOException;
 
-/** The peer does not want us, or what answers is no peer; the message says why, as it was told. */
+/** The peer refused the hello, or the responder is not the expected peer. The message gives the reason. */
 final class HelloRefusedException extends IOException {
 
     private static final long serialVersionUID = 1L;

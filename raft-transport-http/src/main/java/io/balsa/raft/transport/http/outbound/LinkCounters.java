@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What is counted for a peer. Safe for any number of threads, none of which waits. */
+/** The counters of the link to one peer. Thread-safe and lock-free. */
 final class LinkCounters {
 
     private static final int ROUND_TRIP_WEIGHT = 8;
@@ -37,7 +37,7 @@ final class LinkCounters {
         receivedBytes.add(bytes);
     }
 
-    /** A keep-alive of ours has come back: takes the average that TCP takes, which follows slowly. */
+    /** Adds a sample to the round-trip time, an exponential moving average as in TCP. */
     void roundTrip(long nanos) {
         roundTripNanos.updateAndGet(before -> before == 0 ? nanos : before + (nanos - before) / ROUND_TRIP_WEIGHT);
     }

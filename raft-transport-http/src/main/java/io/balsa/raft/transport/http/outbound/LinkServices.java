@@ -21,17 +21,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What all links of a transport share.
+ * The objects that all links of a transport share.
  *
- * @param self who we are
- * @param options how they behave
- * @param dialer makes their requests
- * @param executor writes what the thread that flushes should not
- * @param timer its one thread does everything that happens to a link
- * @param receiver is told when a link has ended
- * @param logged what was logged last about each link
- * @param keepAlives what to tell a peer to show that we live
- * @param hasInboundStream whether there is a stream from a peer, of which something may still come
+ * @param executor runs work that would block the timer thread or a flushing thread
+ * @param timer the single thread that changes the links' state
+ * @param receiver is notified of lost links
+ * @param logged the last logged state of each link
+ * @param hasInboundStream whether frames from a peer may still arrive
  * @param addresses where to dial each peer; holds only addresses that {@link Address#ofPeer} accepted
  */
 public record LinkServices(

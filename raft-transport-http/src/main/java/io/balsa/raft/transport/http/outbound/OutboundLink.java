@@ -21,30 +21,30 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of our streams to a peer, which is dialled again for ever: hello, then stream, then a wait.
+ * One outbound stream to a peer. It sends a hello, opens the stream, and after any failure backs off and dials again.
  *
- * <p><b>Threads.</b> Everything that changes the link happens on the transport's timer thread, one thing after the other.
- * {@link #send}, {@link #flush} and {@link #acknowledge} may be called by any thread and never wait.
+ * <p><b>Threads.</b> Only the transport's timer thread changes the link's state. Any thread may call {@link #send},
+ * {@link #flush} and {@link #acknowledge}, which never block.
  */
 public final class OutboundLink {
 
     private enum Phase {
-        /** Nothing to do yet; the first frame makes us dial. */
+        /** The bulk stream is not needed yet; the first frame starts a dial. */
         IDLE,
-        /** Frames are queued, for the connection is about to be there. */
+        /** A dial is in progress, and frames are queued. */
         DIALLING,
         OPEN,
-        /** The last dial failed; frames would be stale by the time of the next one, so they are dropped. */
+        /** Backing off after a failure. Frames are dropped, because they would be stale by the next dial. */
         WAITING,
         ENDED
     }
 
-    /** One dial, and the stream that came of it. */
+    /** One dial and the stream that it opens. */
     private final class Attempt implements FramePublisher.Listener {
         private final FramePublisher publisher =
                 new FramePublisher(queue, services.newSendBuffers(), counters, services.executor(), this);
         private @Nullable CompletableFuture<HttpResponse<Void>> request;
-        private Optional<Long> successor = Optional.empty(); // the session that follows when this one has been read
+        private Optional<Long> successor = Optional.empty(); // the session of the stream that replaces this one
         private boolean probing;
         private final Address target;
         private final long startedNanos = System.nanoTime();
@@ -90,8 +90,8 @@ public final class OutboundLink {
     private volatile Optional<String> problem = Optional.empty();
 
     private @Nullable Attempt attempt;
-    private @Nullable Address reached; // by the last stream that was open
-    private boolean outdated; // the stream was made with a certificate that we have replaced
+    private @Nullable Address reached; // the address of the last stream that opened
+    private boolean outdated; // the stream uses a certificate that has since been replaced
     private @Nullable ScheduledFuture<?> redial;
 
     OutboundLink(NodeId peer, Address address, StreamKind kind, LinkServices services, LinkCounters counters) {
@@ -107,7 +107,7 @@ public final class OutboundLink {
         this.phase = kind == StreamKind.MAIN ? Phase.DIALLING : Phase.IDLE;
     }
 
-    /** Begins; frames may be sent before. */
+    /** Dials the main stream. Frames may be queued before this is called. */
     void start() {
         if (kind == StreamKind.MAIN) {
             timer.execute(this::dial);
@@ -140,7 +140,7 @@ public final class OutboundLink {
         };
     }
 
-    /** Why it is not open. */
+    /** Why the stream is not open. */
     Optional<String> problem() {
         return phase == Phase.OPEN ? Optional.empty() : problem;
     }
@@ -157,7 +157,7 @@ public final class OutboundLink {
         return address;
     }
 
-    /** From now on the peer is there. */
+    /** Sets the address for the next dial; an open stream is kept. */
     void moveTo(Address newAddress) {
         if (!newAddress.equals(address)) {
             address = newAddress;
@@ -165,7 +165,7 @@ public final class OutboundLink {
         }
     }
 
-    /** The peer no longer advertises this address: a stream to it may lead to another process. */
+    /** Drops a connection to an address that the peer no longer advertises: it may lead to another process. */
     void abandon(Address withdrawn) {
         timer.execute(() -> {
             Attempt current = attempt;
@@ -175,7 +175,7 @@ public final class OutboundLink {
         });
     }
 
-    /** The peer has a reason to be reachable now: dials soon, however long we meant to wait. */
+    /** Resets the backoff, because the peer has probably become reachable. */
     void redialSoon() {
         timer.execute(() -> {
             if (phase == Phase.WAITING && redial != null && redial.cancel(false)) {
@@ -185,7 +185,7 @@ public final class OutboundLink {
         });
     }
 
-    /** The peer says that it has heard this session: whether it is ours. */
+    /** Records the peer's acknowledgement of a session, and returns whether it is this link's open one. */
     boolean acknowledge(long ackedSession) {
         if (ackedSession != session || phase != Phase.OPEN) {
             return false;
@@ -195,12 +195,12 @@ public final class OutboundLink {
         return true;
     }
 
-    /** The peer has ended a stream to us: perhaps it is no more. */
+    /** Checks whether the peer's process is gone, after it closed an inbound stream. */
     void inboundClosed() {
         timer.execute(() -> losses.inboundClosed(lastKnownAddress()));
     }
 
-    /** On the timer thread, a few times in each silence timeout: shows that we live, and judges whether we are heard. */
+    /** Sends a keep-alive and checks the dial and silence timeouts. Called once per keep-alive interval. */
     void tick(ByteBuffer keepAlive) {
         Attempt current = attempt;
         if (current == null) {
@@ -226,19 +226,19 @@ public final class OutboundLink {
     }
 
     /**
-     * On the timer thread, when our certificate is another: a stream that is made with it takes the place of the old one, once
-     * the peer has read that to its end. If the peer does not accept it, the old stream stays until {@link #retryRenewal}.
+     * Replaces the stream with one that uses this node's new certificate, once the peer has read the old stream to its
+     * end. If the peer rejects the certificate, the old stream stays, and {@link #retryRenewal} tries again.
      */
     public void renew() {
         outdated = true;
         retryRenewal();
     }
 
-    /** On the timer thread, now and then: the peer may accept now what it did not before. */
+    /** Retries a pending renewal: the peer may have come to trust the new certificate. */
     public void retryRenewal() {
         Attempt old = attempt;
         if (!outdated || old == null || phase != Phase.OPEN || old.successor.isPresent()) {
-            return; // the next dial will show the new certificate
+            return; // a later dial presents the new certificate anyway
         }
         onTimer(services.dialer().hello(old.target, peer, kind), (response, failure) -> {
             if (attempt != old) {
@@ -256,12 +256,12 @@ public final class OutboundLink {
         });
     }
 
-    /** On the timer thread, after this process has slept: nobody is to be blamed for our own silence. */
+    /** Restarts the silence timeout after this process was paused, so that the pause is not blamed on the peer. */
     public void resetSilence() {
         lastActivityNanos = System.nanoTime();
     }
 
-    /** On the timer thread, or after its end: sends no more. */
+    /** Ends the link for good. May also be called by another thread once the timer has stopped. */
     void end() {
         phase = Phase.ENDED;
         Attempt current = attempt;
@@ -329,13 +329,13 @@ public final class OutboundLink {
             return;
         }
         session = current.successor.get();
-        phase = Phase.DIALLING; // what waits is for the stream that follows
+        phase = Phase.DIALLING; // keeps the queued frames for the new stream
         open = null;
         attempt = new Attempt(current.target);
         openStream(attempt);
     }
 
-    /** Does something about the outcome of a request; what, must deal with failures itself. */
+    /** Runs the action on the timer thread when the request completes. The action must handle failures. */
     @SuppressWarnings("FutureReturnValueIgnored")
     private void onTimer(
             CompletableFuture<HttpResponse<Void>> request, BiConsumer<HttpResponse<Void>, @Nullable Throwable> action) {
@@ -358,7 +358,7 @@ public final class OutboundLink {
         current.publisher.keepAlive(services.keepAliveFor(peer));
     }
 
-    /** The cheap proof has failed to come: the peer may not know us yet, or its own link to us may be down. So we ask. */
+    /** Asks whether the peer receives this stream. It sends no acknowledgements while it has no link to this node. */
     private void probe(Attempt current) {
         if (current.probing) {
             return;

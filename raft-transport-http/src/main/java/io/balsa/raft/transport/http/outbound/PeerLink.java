@@ -9,7 +9,7 @@ import io.balsa.raft.transport.http.wire.KeepAlive;
 import io.balsa.raft.transport.http.wire.StreamKind;
 import java.util.function.Consumer;
 
-/** Both streams to a peer, and what is counted for it. Safe as {@link OutboundLink} is. */
+/** The main and bulk streams to one peer, and their counters. {@link OutboundLink} gives the threading rules. */
 final class PeerLink {
 
     private final NodeId peer;
@@ -17,7 +17,7 @@ final class PeerLink {
     private final LinkCounters counters = new LinkCounters();
     private final OutboundLink main;
     private final OutboundLink bulk;
-    private long framesAtLastCheck = -1; // of the timer thread
+    private long framesAtLastCheck = -1; // used only by the timer thread
 
     PeerLink(NodeId peer, Address address, LinkServices services) {
         this.peer = peer;
@@ -59,12 +59,11 @@ final class PeerLink {
         return framesAtLastCheck != before;
     }
 
-    /** Counts what came from the peer. */
     void received(int frames, long bytes) {
         counters.received(frames, bytes);
     }
 
-    /** The peer tells which of our streams it hears. */
+    /** Applies the acknowledgements in the peer's keep-alive, and samples the round-trip time. */
     void acknowledge(KeepAlive keepAlive) {
         for (KeepAlive.Ack stream : keepAlive.acks()) {
             if (main.acknowledge(stream.session()) && stream.echoNanos() != 0) {
@@ -74,7 +73,6 @@ final class PeerLink {
         }
     }
 
-    /** The peer has ended a stream to us. */
     void inboundClosed() {
         main.inboundClosed();
     }

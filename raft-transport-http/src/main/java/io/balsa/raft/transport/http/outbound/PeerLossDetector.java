@@ -9,53 +9,51 @@ import java.net.Proxy;
 import java.net.Socket;
 
 /**
- * Tells the receiver that a stream is lost and, if there is evidence, that the peer's process is no more: the other side has
- * ended the streams, and then its address refuses a connection. Where the peer's machine or the network is down, or the process
- * stands still, connections are not refused: the dial gets no answer, or is accepted by the system.
+ * Reports a lost stream to the receiver and, given evidence, that the peer's process is gone. The evidence is that the
+ * peer closed its streams and its address then refuses a connection. A dead machine, a network fault or a paused
+ * process causes no refusal: the connection times out, or the kernel accepts it.
  *
- * <p>Of a peer that is gone nothing may be delivered afterwards: a late heartbeat would bring a dead leader back to life. So
- * this waits until its last stream to us has been read to its end.
- *
- * <p>All methods are for the timer thread.
+ * <p>A late heartbeat would make a dead leader look alive, so a peer is reported as gone only after its last inbound
+ * stream has been read to the end. Only the timer thread uses this class.
  */
 final class PeerLossDetector {
 
     /**
-     * How long to wait for the refusal. Shorter than the first interval after which a system repeats its attempt, a second:
-     * within that, the only thing that it can report is that it was refused.
+     * Shorter than the kernel's first SYN retransmission, after one second. Before that, a {@link ConnectException} can
+     * only mean that the connection was refused.
      */
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
 
     private final NodeId peer;
     private final LinkServices services;
-    private boolean lost; // our main stream, or there never was one that could be made
-    private boolean wasAlive; // the peer was, and nobody but itself has ended that since
+    private boolean lost; // the outbound stream has ended or could not be opened
+    private boolean wasAlive; // the peer was connected, and has not timed out or been reported since
 
     PeerLossDetector(NodeId peer, LinkServices services) {
         this.peer = peer;
         this.services = services;
     }
 
-    /** Our main stream is open, so there is a peer. */
+    /** Records that the main outbound stream is open. */
     void opened() {
         lost = false;
         wasAlive = true;
     }
 
-    /** We are about to end a stream on which the peer does not answer, for this reason. That tells nothing of its process. */
+    /** Records a silence timeout, which is no evidence that the process is gone, and returns the reason to log. */
     String timedOut() {
         wasAlive = false;
         return "the peer has been silent for " + services.silenceTimeout().toMillis() + " ms";
     }
 
-    /** There is no stream to the peer any more, or still none. */
+    /** Reports that an outbound stream has ended or could not be opened. */
     void lost(Address address) {
         lost = true;
         services.receiver().onUnreachable(peer);
         probeIfSuspect(address);
     }
 
-    /** The peer has ended a stream to us. There was one, so there was a peer, whether or not we have ever reached it. */
+    /** Records that the peer closed an inbound stream. That proves it was alive, even if this node never reached it. */
     void inboundClosed(Address address) {
         wasAlive = true;
         probeIfSuspect(address);
@@ -82,7 +80,7 @@ final class PeerLossDetector {
         return wasAlive && lost && !services.hasInboundStream().test(peer);
     }
 
-    /** Not by the HTTP client, which does not tell a refusal from other reasons for which there is no connection. */
+    /** Uses a plain socket, because the HTTP client does not distinguish a refusal from other connection failures. */
     private static boolean isRefusedAt(Address address) {
         InetSocketAddress resolved = address.resolved();
         if (resolved.isUnresolved()) {

@@ -9,8 +9,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 
 /**
- * Warns of a name service that is slow to tell the name of an address. The JDK's HTTPS server asks for that before it says a word to
- * anybody who connects, and nobody can keep it from doing so: if the answer takes long enough, no connection is ever made.
+ * Warns of slow reverse DNS. The JDK's HTTPS server looks up each client's name before the TLS handshake, and that
+ * cannot be turned off. If the lookup outlasts the client's timeout, no connection ever succeeds.
  */
 final class ReverseDnsCheck {
 
@@ -18,7 +18,7 @@ final class ReverseDnsCheck {
 
     private ReverseDnsCheck() {}
 
-    /** Asks for the name of a peer, as the server will when it connects. May take long. */
+    /** Times the lookup that the server will make when this peer connects. Blocks. */
     static void warnIfSlow(NodeId self, Address peer) {
         try {
             byte[] address = InetAddress.getByName(peer.host()).getAddress();
@@ -33,7 +33,7 @@ final class ReverseDnsCheck {
                         peer.host());
             }
         } catch (UnknownHostException e) {
-            // whoever dials it will say so
+            // the link reports this when it dials
         }
     }
 }

@@ -4,21 +4,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buffers that one stream is sent from. For one thread at a time.
+ * Provides the buffers from which one stream is sent. Not thread-safe.
  *
- * <p>Without TLS there are two, used in turns, for a new one each time would cost as much as all else that is done for it. The
- * HTTP client asks for a buffer when it begins to write the one before, and begins that only when the one before that is
- * written: whoever is asked for the third knows that the first is free. They are direct, for the socket would first copy any
- * other into one that is.
+ * <p>Without TLS, two buffers alternate, because allocating one for each write would double the cost of sending. That
+ * is safe: the HTTP client requests a buffer when it starts writing the previous one, so the one before that has been
+ * written. The buffers are direct, which saves the socket a copy.
  *
- * <p>With TLS the client asks for several at once, and looks at a buffer again after it has encrypted what was in it. So that
- * gets a new one each time.
+ * <p>With TLS, each buffer is new: the client requests several at once, and accesses a buffer again after encrypting
+ * it.
  */
 final class SendBuffers {
 
     /**
-     * Larger ones are dear: the collector treats them as humongous, and the thread that writes them keeps a direct buffer of the
-     * same size for ever.
+     * Larger buffers are humongous objects for the garbage collector, and make the writing thread cache a direct buffer
+     * of the same size indefinitely.
      */
     static final int MAX_BYTES = 64 << 10;
 
@@ -26,12 +25,12 @@ final class SendBuffers {
     private final @Nullable ByteBuffer[] buffers = new ByteBuffer[2];
     private int turn;
 
-    /** Allocates nothing before it is needed: some streams never send. */
+    /** Allocates lazily, because some streams never send. */
     SendBuffers(boolean encrypted) {
         this.encrypted = encrypted;
     }
 
-    /** An empty buffer with room for so many bytes, or as many as a buffer may have. */
+    /** Returns an empty buffer of at least this size, capped at {@link #MAX_BYTES}. */
     ByteBuffer next(long bytes) {
         return encrypted ? ByteBuffer.allocate((int) Math.min(bytes, MAX_BYTES)) : nextInTurn();
     }
@@ -39,7 +38,7 @@ final class SendBuffers {
     private ByteBuffer nextInTurn() {
         turn = 1 - turn;
         ByteBuffer buffer = buffers[turn];
-        if (buffer == null || buffer.hasRemaining()) { // a client that works otherwise keeps what it has
+        if (buffer == null || buffer.hasRemaining()) { // never reuse a buffer that the client has not consumed
             buffer = ByteBuffer.allocateDirect(MAX_BYTES);
             buffers[turn] = buffer;
         }

@@ -1,7 +1,6 @@
 package io.balsa.raft.transport.http.support;
 
 import io.balsa.raft.transport.Lane;
-import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.wire.ProtocolRange;
 import java.time.Duration;
 import java.util.Map;
@@ -9,16 +8,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything {@link HttpTransport.Builder} was told, checked.
+ * The validated settings of a transport; its builder documents them.
  *
- * @param listen where to listen, not parsed yet; empty if the transport is part of another server
- * @param security whom to believe
- * @param protocols the versions of the protocol we speak
- * @param limits what may be taken of memory
- * @param connectTimeout how long a connection may take to be made; a short request gets twice that
- * @param reconnect how long to wait before the next dial
- * @param silenceTimeout how long a stream may be without a sign that it is heard
- * @param random where jitter comes from; used by one thread at a time
+ * @param listen the listen address, not parsed yet; empty if the transport is mounted
+ * @param random the source of reconnect jitter; not thread-safe
  */
 public record HttpTransportOptions(
         Optional<String> listen,
@@ -30,48 +23,36 @@ public record HttpTransportOptions(
         Duration silenceTimeout,
         RandomGenerator random) {
 
-    /** In a silence timeout, a stream carries so many keep-alives; silence is noticed late by at most one of these parts. */
+    /** Silence is checked with each keep-alive, so it is detected at most one keep-alive interval late. */
     private static final int KEEP_ALIVES_PER_SILENCE = 10;
 
-    /** Who dials notices first: whoever is dialled takes this many times longer to give up a silent stream. */
+    /** The receiver tolerates silence this many times longer than the sender, so the sender notices first. */
     private static final int INBOUND_SILENCE_FACTOR = 3;
 
     /**
-     * How servers prove who they are.
+     * How peers are authenticated.
      *
-     * @param tls empty if they do not
-     * @param plainAllowed whether that is good enough for other machines
-     * @param checkInterval how often the files of certificates are looked at
+     * @param plainAllowed whether other machines may connect if there is no TLS
+     * @param checkInterval how often the credential files are checked for changes
      */
     public record Security(boolean tls, boolean plainAllowed, Duration checkInterval) {}
 
-    /**
-     * What may be taken of memory.
-     *
-     * @param queueBytes for each lane, per peer
-     * @param frameBytes longest payload of a frame
-     */
+    /** The queue capacity per peer and lane, and the largest payload of a frame. */
     public record Limits(Map<Lane, Integer> queueBytes, int frameBytes) {}
 
-    /**
-     * Bounds of the wait between two dials.
-     *
-     * @param min the bound after the first failure; it doubles with each further one
-     * @param max the bound stays here
-     */
+    /** The reconnect backoff's upper bound starts at {@code min} and doubles up to {@code max}. */
     public record Reconnect(Duration min, Duration max) {}
 
-    /** How often each stream shows a sign of life. */
     public Duration keepAliveInterval() {
         return silenceTimeout.dividedBy(KEEP_ALIVES_PER_SILENCE);
     }
 
-    /** How long a stream that leads to us may be silent before we end it. */
+    /** How long an inbound stream may be silent before it is closed. */
     public Duration inboundSilenceTimeout() {
         return silenceTimeout.multipliedBy(INBOUND_SILENCE_FACTOR);
     }
 
-    /** How long a hello and the opening of its stream may take, should the client fail to report their outcome. */
+    /** How long a hello and the opening of its stream may take, in case the client never reports their outcome. */
     public Duration dialTimeout() {
         return requestTimeout().multipliedBy(3);
     }

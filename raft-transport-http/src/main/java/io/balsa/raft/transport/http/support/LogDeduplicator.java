@@ -4,10 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers what was last said about whom, so that a log line is written when something changes, not each time it is tried
- * again. Forgets the oldest where there are too many.
- *
- * <p>Safe for any number of threads.
+ * Remembers the last logged state of each subject, so that only changes are logged and not every retry. Evicts the
+ * least recently used subject when full. Thread-safe.
  */
 public final class LogDeduplicator {
 
@@ -15,7 +13,7 @@ public final class LogDeduplicator {
 
     private final Map<String, String> last = new LinkedHashMap<>();
 
-    /** Whether this is news about the subject. */
+    /** Records the subject's state, and returns whether it differs from the previous one. */
     public synchronized boolean hasChanged(String subject, String state) {
         boolean changed = !state.equals(last.remove(subject));
         if (last.size() == MAX_SUBJECTS) {
@@ -25,7 +23,7 @@ public final class LogDeduplicator {
         return changed;
     }
 
-    /** All is well again: whatever comes next about the subject is news. */
+    /** Forgets the subject, so that its next state counts as a change. */
     public synchronized void forget(String subject) {
         last.remove(subject);
     }

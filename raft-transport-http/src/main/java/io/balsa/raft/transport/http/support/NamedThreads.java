@@ -3,7 +3,7 @@ package io.balsa.raft.transport.http.support;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes daemon platform threads {@code <prefix>-1}, {@code <prefix>-2} and so on. Safe for any number of threads. */
+/** Creates daemon platform threads named {@code <prefix>-1}, {@code <prefix>-2} and so on. Thread-safe. */
 public final class NamedThreads implements ThreadFactory {
 
     private final String prefix;

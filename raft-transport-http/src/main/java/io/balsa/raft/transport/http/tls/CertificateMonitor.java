@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Sees to it that new certificates are used, and says in time that the old one expires. For one thread at a time. */
+/** Loads renewed certificates and warns before the current ones expire. Not thread-safe. */
 public final class CertificateMonitor {
 
     private static final long DAYS_OF_WARNING = 14;
@@ -25,7 +25,7 @@ public final class CertificateMonitor {
         this.tls = tls;
     }
 
-    /** Looks at the files, and at the clock: whether there is a new certificate. */
+    /** Checks the files and the expiry dates, and returns whether it loaded a new certificate. */
     public boolean check() {
         boolean renewed = false;
         String error = "";
@@ -34,7 +34,7 @@ public final class CertificateMonitor {
         } catch (IOException e) {
             error = String.valueOf(e.getMessage());
         }
-        // Files are replaced one after the other: what is still wrong at the second look is wrong.
+        // Certificate and key are not replaced atomically, so warn only if the error persists at the next check.
         if (!error.isEmpty() && error.equals(lastError) && logged.hasChanged("files", error)) {
             LOG.warn("{}: cannot load the new certificate, keeping the current one: {}", self, error);
         } else if (error.isEmpty()) {
@@ -65,7 +65,7 @@ public final class CertificateMonitor {
     private void warnOfExpiry(X509Certificate certificate) {
         long days = Duration.between(Instant.now(), certificate.getNotAfter().toInstant())
                 .toDays();
-        // Once a day.
+        // The number of days changes once a day, so the warning repeats daily.
         if (days < DAYS_OF_WARNING && logged.hasChanged(describe(certificate), Long.toString(days))) {
             LOG.warn("{}: replace the certificate soon: {}", self, describe(certificate));
         }

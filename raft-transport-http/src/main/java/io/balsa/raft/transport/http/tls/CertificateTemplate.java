@@ -15,14 +15,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
 /**
- * A certificate that is still to be signed. The JDK reads certificates but makes none, so this writes the few structures of
- * RFC 5280 that one needs, in DER.
+ * An unsigned certificate. The JDK can read certificates but not create them, so this class writes the necessary
+ * structures of RFC 5280 in DER. Times are truncated to whole seconds.
  *
  * @param serial positive, at most 20 bytes
- * @param subject whose it is
- * @param notBefore in whole seconds
- * @param notAfter in whole seconds
- * @param key that belongs to it
  */
 public record CertificateTemplate(BigInteger serial, String subject, Instant notBefore, Instant notAfter, PublicKey key) {
 
@@ -45,9 +41,9 @@ public record CertificateTemplate(BigInteger serial, String subject, Instant not
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
     /**
-     * The certificate, signed by an EC key.
+     * Signs the certificate with an EC key.
      *
-     * @param extensions all of them as one field, or none
+     * @param extensions the encoded extensions field, if any
      */
     public X509Certificate signedBy(String issuer, PrivateKey issuerKey, byte[]... extensions)
             throws GeneralSecurityException {
@@ -87,7 +83,7 @@ public record CertificateTemplate(BigInteger serial, String subject, Instant not
         return all.toByteArray();
     }
 
-    /** A tag, the length of the parts, and the parts. */
+    /** Encodes a DER value: the tag, the total length of the parts, then the parts. */
     public static byte[] der(int tag, byte[]... parts) {
         byte[] content = joined(parts);
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Says of certificates what an operator must know, in words that are fit for a log line. */
+/** Describes certificates and their faults for log messages. */
 public final class CertificateText {
 
     private static final int MAX_LENGTH = 200;
@@ -22,7 +22,7 @@ public final class CertificateText {
         return printable(certificate.getSubjectX500Principal().getName());
     }
 
-    /** The subject alternative names of a kind, by its number in {@link X509Certificate#getSubjectAlternativeNames}. */
+    /** The subject alternative names of one kind, numbered as in {@link X509Certificate#getSubjectAlternativeNames}. */
     public static List<String> namesOf(X509Certificate certificate, int kind) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
@@ -37,7 +37,7 @@ public final class CertificateText {
         }
     }
 
-    /** Why a certificate was not accepted: "its certificate …". */
+    /** Explains why a chain was rejected, in a phrase that begins with "its". */
     static String describeRejection(List<X509Certificate> chain, CertificateException reason) {
         String its = "its certificate (" + subjectOf(chain.get(0)) + ") ";
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
@@ -68,7 +68,7 @@ public final class CertificateText {
         return Optional.empty();
     }
 
-    /** What somebody else has written, in one line and not too long. */
+    /** Makes untrusted text safe to log: one line of printable ASCII, of limited length. */
     public static String printable(String text) {
         String clean = text.replaceAll("[^\\x20-\\x7e]", "?");
         return clean.length() <= MAX_LENGTH ? clean : clean.substring(0, MAX_LENGTH);

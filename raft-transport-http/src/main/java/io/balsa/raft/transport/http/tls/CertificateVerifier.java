@@ -4,18 +4,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 
-/** Decides whose certificates are accepted. Safe for any number of threads. */
+/** Decides whether a peer's certificate chain, which begins with its own certificate, is trusted. Thread-safe. */
 interface CertificateVerifier {
 
-    /**
-     * Checks the certificate of a server that we have dialled.
-     *
-     * @param chain its own, then those between it and its authority
-     * @param type how the connection is protected, as TLS calls it
-     * @param engine knows which host was dialled
-     */
+    /** Verifies a peer that this node dialled. The engine knows the host name that was dialled. */
     void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException;
 
-    /** Checks the certificate of a server that has dialled us, when it connects and whenever we want to know again. */
+    /** Verifies a peer that dialled this node, when it connects and periodically afterwards. */
     void verifyClient(X509Certificate[] chain, String type) throws CertificateException;
 }

@@ -4,16 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Files that say who we are and whom we trust. Safe for any number of threads. */
+/** The files that hold this node's credentials. Thread-safe. */
 public interface CredentialSource {
 
-    /** What must be looked at to know whether something has changed. */
+    /** The files to watch for changes. */
     List<Path> files();
 
-    /**
-     * Reads them.
-     *
-     * @throws IOException in a sentence for an operator, if a file cannot be read or is not what it should be
-     */
+    /** Reads the files. If one is unreadable or malformed, the exception has a message for operators. */
     Credentials load() throws IOException;
 }

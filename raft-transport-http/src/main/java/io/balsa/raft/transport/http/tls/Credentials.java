@@ -22,19 +22,17 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Who we are and whom we trust.
+ * This node's key and certificates, and the verifier for its peers.
  *
- * @param key belongs to the first certificate
- * @param chain our certificate, then those between it and its authority
- * @param path our certificate and its issuers, up to and including the authority if we have its certificate
- * @param authorities decides whose certificates are accepted
+ * @param chain the certificates to present: the one for the key, then the intermediates
+ * @param path the node's certificate and its issuers, including the root CA if that is known
  */
 record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier authorities) {
 
     /**
-     * Checks that the parts fit, and orders the chain from our certificate upwards.
+     * Finds the certificate for the key, and orders the chain from it upwards.
      *
-     * @throws IOException in a sentence for an operator if they do not
+     * @throws IOException with a message for operators, if a part is missing or the key matches no certificate
      */
     static Credentials of(PrivateKey key, List<X509Certificate> chain, Collection<X509Certificate> authorities)
             throws IOException {
@@ -62,7 +60,7 @@ record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certifi
         }
     }
 
-    /** Follows issuers; of a reissued certificate it takes the one that expires last. */
+    /** Follows the issuers upwards. If an issuer has several certificates, takes the one that expires last. */
     private static List<X509Certificate> pathOf(X509Certificate own, List<X509Certificate> candidates) {
         List<X509Certificate> path = new ArrayList<>();
         Optional<X509Certificate> next = Optional.of(own);
@@ -104,7 +102,7 @@ record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certifi
             signature.update(sample);
             return signature.verify(signed);
         } catch (InvalidKeyException | SignatureException e) {
-            return false; // of another algorithm or size
+            return false; // the keys differ in algorithm or size
         }
     }
 
@@ -126,7 +124,7 @@ record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certifi
         throw new GeneralSecurityException("this JDK has no X.509 trust manager");
     }
 
-    /** The JDK's way: a path of valid certificates to an authority, and the name of the host that was dialled. */
+    /** The JDK's standard checks: a valid path to a trusted CA and, for a server, the host name that was dialled. */
     private record PkixVerifier(X509ExtendedTrustManager delegate) implements CertificateVerifier {
 
         @Override

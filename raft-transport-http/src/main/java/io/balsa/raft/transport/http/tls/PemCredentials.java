@@ -15,16 +15,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Credentials in PEM or DER files.
- *
- * @param certificates ours, and those between it and its authority
- * @param privateKey ours
- * @param authorities whom we trust
- */
+/** Credentials in PEM or DER files: the node's certificate chain, its key, and the trusted CA certificates. */
 public record PemCredentials(Path certificates, Path privateKey, Path authorities) implements CredentialSource {
 
-    /** Something between two lines of dashes that name it. */
+    /** The label and base64 text of a PEM block. */
     private record Block(String label, String text) {
 
         byte[] bytes() {
@@ -107,7 +101,7 @@ public record PemCredentials(Path certificates, Path privateKey, Path authoritie
             blocks.add(new Block(matcher.group(1), matcher.group(2)));
         }
         if (blocks.size() != text.split("-----BEGIN ", -1).length - 1) {
-            throw new IOException(file + ": incomplete or malformed PEM block"); // it is perhaps being written
+            throw new IOException(file + ": incomplete or malformed PEM block"); // the file may be half written
         }
         return blocks;
     }

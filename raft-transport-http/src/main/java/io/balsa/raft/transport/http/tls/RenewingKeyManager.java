@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the certificate that is ours now, to everybody: also to a server that does not know its authority, for then that one
- * can say so. The JDK's own would show none.
+ * A key manager that always presents the current certificate, even to a peer that does not trust its CA, so that the
+ * peer can log why it rejects it. The JDK's key manager would present none.
  */
 final class RenewingKeyManager extends X509ExtendedKeyManager {
 

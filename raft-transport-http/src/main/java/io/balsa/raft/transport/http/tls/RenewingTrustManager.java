@@ -12,8 +12,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Asks the authorities that we trust now, and says in words why a certificate is not accepted: to whoever dials, by the
- * exception; of whoever has dialled us, to a listener, for the JDK's server keeps such things to itself.
+ * A trust manager that uses the current credentials and explains each rejection. A server's rejection is explained in
+ * the exception. A client's is also reported to a listener, because the JDK's server does not expose failed handshakes.
  */
 final class RenewingTrustManager extends X509ExtendedTrustManager {
 
@@ -22,10 +22,10 @@ final class RenewingTrustManager extends X509ExtendedTrustManager {
     private final BiConsumer<String, String> refusals;
 
     /**
-     * With these authorities.
+     * Creates the trust manager.
      *
-     * @param serverCheck what speaks against whoever answers where we have dialled, though his certificate is good
-     * @param refusals is told who has been turned away, and why
+     * @param serverCheck returns the reason to refuse a dialled server even though its certificate is trusted
+     * @param refusals receives each rejected client and the reason
      */
     RenewingTrustManager(
             Supplier<Credentials> credentials,
@@ -60,7 +60,7 @@ final class RenewingTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /** With the same cause, by which TLS chooses what to tell the other side. */
+    /** Keeps the original cause, from which TLS chooses the alert that it sends. */
     private static CertificateException withDescription(X509Certificate[] chain, CertificateException reason) {
         return new CertificateException(CertificateText.describeRejection(List.of(chain), reason), reason.getCause());
     }
@@ -85,12 +85,12 @@ final class RenewingTrustManager extends X509ExtendedTrustManager {
         throw unsupported();
     }
 
-    /** Neither the JDK's HTTP client nor its server asks like this, and without an engine no host could be checked. */
+    /** The JDK's HTTP client and server always pass an engine, and without one the host name cannot be checked. */
     private static CertificateException unsupported() {
         return new CertificateException("this trust manager supports only SSLEngine connections");
     }
 
-    /** None: a server that is asked for one of these only might send no certificate, and nobody would learn why. */
+    /** Names no CA. Otherwise a client with another CA's certificate might send none, and the reason would be lost. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

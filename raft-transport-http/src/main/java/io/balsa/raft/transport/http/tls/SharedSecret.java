@@ -19,11 +19,11 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Mutual TLS without an authority. Each server makes a key pair of its own, and a certificate whose serial number is the
- * keyed hash (HMAC) of the public key under the shared secret: only who knows the secret can have made it, and TLS proves
- * that whoever shows it has the private key. So the secret itself never goes over the wire.
+ * Mutual TLS without a CA. Each node generates a key pair and a self-signed certificate whose serial number is the HMAC
+ * of the public key under the shared secret. Only a holder of the secret can compute that number, and the TLS handshake
+ * proves possession of the private key. The secret itself is never sent.
  *
- * @param file the secrets, as {@link SecretFile} reads them: the first is ours, all are accepted
+ * @param file a {@link SecretFile}; this node uses its first secret and accepts all of them
  */
 public record SharedSecret(Path file) implements CredentialSource {
 
@@ -32,7 +32,7 @@ public record SharedSecret(Path file) implements CredentialSource {
     /** Serial numbers have at most 20 bytes and are positive. */
     private static final int UNUSED_BITS = 256 - 159;
 
-    /** Times say nothing here, and clocks may differ. */
+    /** The certificate never expires, so differing clocks do not matter. */
     private static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
     @Override
@@ -63,7 +63,7 @@ public record SharedSecret(Path file) implements CredentialSource {
         return new BigInteger(1, mac.doFinal(key.getEncoded())).shiftRight(UNUSED_BITS);
     }
 
-    /** Accepts whoever proves to know one of the secrets; where he is, and what he calls himself, does not matter. */
+    /** Accepts any peer that proves it knows one of the secrets, whatever its address or name. */
     private static final class SecretVerifier implements CertificateVerifier {
 
         private final List<String> secrets; // not in a record, which would print them

@@ -32,7 +32,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** TLS while it is used by a transport: the certificates of the moment. Safe for any number of threads. */
+/** The TLS state of one transport: its current credentials, and the checks of its peers. Thread-safe. */
 public final class TlsLayer {
 
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -42,17 +42,13 @@ public final class TlsLayer {
     private final Optional<SSLContext> applicationContext;
     private final CertificateRule rule;
     private final SSLContext serverContext;
-    private volatile @Nullable Credentials credentials; // null if the application has given its own context
+    private volatile @Nullable Credentials credentials; // null if the application supplied its own context
     private final Map<String, NodeId> dialled = Collections.synchronizedMap(new LinkedHashMap<>());
     private volatile @Nullable NodeIdentity self; // null before the transport is started
     private volatile BiConsumer<String, String> refusals = (client, reason) -> {};
     private byte[] loadedDigest = {};
 
-    /**
-     * Reads the certificates.
-     *
-     * @throws IOException in a sentence for an operator
-     */
+    /** Loads the credentials. An exception has a message for operators. */
     public TlsLayer(Optional<CredentialSource> source, Optional<SSLContext> applicationContext, CertificateRule rule) throws IOException {
         this.source = source;
         this.applicationContext = applicationContext;
@@ -61,17 +57,13 @@ public final class TlsLayer {
         serverContext = newContext();
     }
 
-    /**
-     * Now we know who we are.
-     *
-     * @param listener is told who has been turned away before he could say hello, and why
-     */
+    /** Sets this node's identity, and a listener for clients that are rejected during the TLS handshake. */
     public void startAs(NodeIdentity identity, BiConsumer<String, String> listener) {
         self = identity;
         refusals = listener;
     }
 
-    /** We are about to connect to this address, where only this server may answer. */
+    /** Records which node must respond at an address that is about to be dialled. */
     public void expect(Address address, NodeId peer) {
         String key = keyOf(address.host(), address.port());
         synchronized (dialled) {
@@ -88,10 +80,9 @@ public final class TlsLayer {
     }
 
     /**
-     * Looks whether the files have changed, and uses them if so.
+     * Loads the files if they have changed, and returns whether they had.
      *
-     * @return whether they have
-     * @throws IOException in a sentence for an operator, if they cannot be used; the old ones stay
+     * @throws IOException with a message for operators, if they are unusable; the old credentials are kept
      */
     synchronized boolean refresh() throws IOException {
         if (source.isEmpty()) {
@@ -111,7 +102,7 @@ public final class TlsLayer {
         return true;
     }
 
-    /** Why nobody will accept our certificate; empty if there is no reason that we know of. */
+    /** Why peers will reject this node's certificate; empty if no reason is known. */
     Optional<String> certificateProblem() {
         return Optional.ofNullable(credentials).flatMap(this::problemOf);
     }
@@ -140,12 +131,12 @@ public final class TlsLayer {
         }
     }
 
-    /** Our certificate and its issuers; none if the application has given its own context. */
+    /** This node's certificate and its issuers; empty if the application supplied its own context. */
     List<X509Certificate> ownPath() {
         return Optional.ofNullable(credentials).map(Credentials::path).orElse(List.of());
     }
 
-    /** Empty if a file cannot be read: whoever reads it then says more about that. */
+    /** Returns an empty array if a file is unreadable; loading it then reports the error. */
     private static byte[] digest(CredentialSource source) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -158,12 +149,12 @@ public final class TlsLayer {
         }
     }
 
-    /** Our certificate; empty if the application has given its own context. */
+    /** This node's certificate; empty if the application supplied its own context. */
     Optional<X509Certificate> own() {
         return Optional.ofNullable(credentials).map(current -> current.chain().get(0));
     }
 
-    /** For a client: a fresh one each time, for a context remembers sessions that were made with older certificates. */
+    /** Creates a context. Each HTTP client needs a new one, because a context caches sessions with old certificates. */
     public SSLContext newContext() {
         if (applicationContext.isPresent()) {
             return applicationContext.get();
@@ -186,7 +177,7 @@ public final class TlsLayer {
         try {
             SSLContext context = SSLContext.getInstance(PROTOCOLS[0]);
             context.init(new KeyManager[] {key}, new TrustManager[] {authorities}, null);
-            // A session that is taken up again shows the certificates of its beginning.
+            // A resumed session would keep its original certificates.
             context.getClientSessionContext().setSessionTimeout(1);
             return context;
         } catch (GeneralSecurityException e) {
@@ -198,19 +189,18 @@ public final class TlsLayer {
         return Objects.requireNonNull(credentials, "credentials");
     }
 
-    /** For a client. */
     public static SSLParameters clientParameters() {
         return new SSLParameters(null, PROTOCOLS);
     }
 
-    /** For a server, which asks for a certificate and lets {@link #refusalReason} decide. */
+    /** Configures a server to request a client certificate, which {@link #clientRefusalReason} later checks. */
     public HttpsConfigurator configurator() {
         return new HttpsConfigurator(serverContext) {
             @Override
             public void configure(HttpsParameters parameters) {
                 SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
                 wanted.setProtocols(PROTOCOLS);
-                // Not 'need': whoever has none could not be told, and would not be noticed here.
+                // With 'need', a client without a certificate would get no reason, and this node would log none.
                 wanted.setWantClientAuth(true);
                 parameters.setSSLParameters(wanted);
             }
@@ -218,8 +208,8 @@ public final class TlsLayer {
     }
 
     /**
-     * Why a server that has dialled us may not speak as this node; empty if it may. Asks the authorities once more, for they
-     * may be others now, and the certificate may have expired.
+     * Why a client may not act as this node; empty if it may. Verifies its chain again, because the trusted CAs may
+     * have changed or the certificate expired since the handshake.
      */
     public Optional<String> clientRefusalReason(SSLSession session, String cluster, NodeId node) {
         X509Certificate[] chain = chainOf(session);
@@ -234,13 +224,13 @@ public final class TlsLayer {
         return refusalReason(session, cluster, node);
     }
 
-    /** Why a server whose certificate is good may not speak as this node; empty if it may. */
+    /** Why a peer with a trusted certificate may not act as this node; empty if it may. */
     public Optional<String> refusalReason(SSLSession session, String cluster, NodeId node) {
         X509Certificate[] chain = chainOf(session);
         return chain.length == 0 ? Optional.of("no certificate was presented") : refusalReason(chain[0], cluster, node);
     }
 
-    /** For each connection that we make, the one that a stream begins on among them. */
+    /** Checks every outbound TLS handshake, because a stream may not reuse the connection of its hello. */
     private Optional<String> serverRefusalReason(X509Certificate certificate, SSLEngine engine) {
         NodeIdentity identity = self;
         NodeId expected = dialled.get(keyOf(engine.getPeerHost(), engine.getPeerPort()));

@@ -6,18 +6,14 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 
 /**
- * Where a server listens, or where a peer is dialled.
+ * An address to listen at or to dial.
  *
- * @param host a name or a literal; an IPv6 literal in brackets
- * @param port 0 (any, only to listen) to 65535
+ * @param host a name or an IP literal; an IPv6 literal is in brackets
+ * @param port up to 65535; 0 listens on any free port
  */
 public record Address(String host, int port) {
 
-    /**
-     * Parses an address to listen at.
-     *
-     * @throws IllegalArgumentException if the text is not an address
-     */
+    /** Parses an address to listen at; throws {@link IllegalArgumentException} if it is malformed. */
     public static Address parse(String text) {
         return of(Endpoint.parse(text));
     }
@@ -25,7 +21,8 @@ public record Address(String host, int port) {
     /**
      * Parses an address to dial. The result's {@link #toString} is ASCII.
      *
-     * @throws IllegalArgumentException if a transport with these settings cannot dial it
+     * @param tls whether the transport that dials uses TLS
+     * @throws IllegalArgumentException if that transport cannot dial the address
      */
     public static Address ofPeer(String text, boolean tls) {
         Endpoint written = Endpoint.parse(text);
@@ -62,7 +59,7 @@ public record Address(String host, int port) {
         return new InetSocketAddress(bare, port);
     }
 
-    /** What to send a request to, with TLS or without; the path begins with a slash. */
+    /** The URI of a request to this address. The path must begin with a slash. */
     public URI uri(boolean secured, String pathAndQuery) {
         return URI.create((secured ? "https://" : "http://") + this + pathAndQuery);
     }

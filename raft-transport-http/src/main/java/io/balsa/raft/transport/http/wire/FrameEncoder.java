@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Writes frames one after the other into buffers that somebody else provides, small ones together in {@linkplain WireFrame runs}.
- * A frame that does not fit goes on in the next buffer: so one of megabytes never needs a buffer of megabytes, and its parts are
- * never joined first.
- *
- * <p>For one thread at a time.
+ * Encodes frames into the caller's buffers, combining small ones into {@linkplain WireFrame runs}. A frame that does
+ * not fit continues in the next buffer, so a large frame needs neither a large buffer nor a joined copy of its parts.
+ * Not thread-safe.
  */
 public final class FrameEncoder {
 
@@ -17,28 +15,28 @@ public final class FrameEncoder {
 
     private final CRC32C crc = new CRC32C();
 
-    // The run that is open, and may take more frames.
+    // The open run, which more frames may join.
     private int runStart = NONE;
     private FrameType runType = FrameType.KEEP_ALIVE;
     private int runGroup;
 
-    // The frame that did not fit, a run of its own.
+    // The unfinished frame, which did not fit its buffer and forms a run of its own.
     private List<ByteBuffer> parts = List.of();
     private int part;
     private int partOffset;
     private final ByteBuffer header = ByteBuffer.allocate(WireFrame.HEADER_BYTES + WireFrame.LENGTH_BYTES);
     private int remainingBytes;
 
-    /** Bytes that are still to be written of the frame that did not fit; 0 if there is none. */
+    /** The bytes left to write of the unfinished frame; 0 if there is none. */
     public int remainingBytes() {
         return remainingBytes;
     }
 
     /**
-     * Writes a frame, or as much of it as there is room for; the one before must be complete.
+     * Writes as much of a frame as fits. The previous frame must be complete.
      *
-     * @param length bytes of all parts together
-     * @return whether the frame is complete; else {@link #writeRest} goes on with it
+     * @param length the total size of the parts
+     * @return whether the frame is complete; if not, continue with {@link #writeRest}
      */
     public boolean write(FrameType type, int group, List<ByteBuffer> newParts, int length, ByteBuffer out) {
         assert remainingBytes == 0 : "the frame before should be complete, but lacks " + remainingBytes + " bytes";
@@ -60,17 +58,17 @@ public final class FrameEncoder {
             runStart = out.position();
             runType = type;
             runGroup = group;
-            putHeader(0, type, group, out); // its length comes when it is finished
+            putHeader(0, type, group, out); // finishRun fills in the length
         }
         out.putInt(length);
-        for (int i = 0; i < newParts.size(); i++) { // nothing is kept of them: see FrameQueue for what that would cost
+        for (int i = 0; i < newParts.size(); i++) { // storing the list in a field would cost a GC barrier
             ByteBuffer from = newParts.get(i);
             copy(from, from.position(), from.remaining(), out);
         }
         return true;
     }
 
-    /** Must be called before a buffer is given away, so that what was written into it can be read. */
+    /** Completes the open run. Call this before sending the buffer. */
     public void finishRun(ByteBuffer out) {
         if (runStart != NONE) {
             out.putInt(runStart, out.position() - runStart - WireFrame.HEADER_BYTES);
@@ -91,11 +89,7 @@ public final class FrameEncoder {
         crc.reset();
     }
 
-    /**
-     * Goes on with the frame that did not fit, as far as there is room.
-     *
-     * @return whether the frame is complete
-     */
+    /** Writes as much more of the unfinished frame as fits, and returns whether it is complete. */
     public boolean writeRest(ByteBuffer out) {
         int start = out.position();
         boolean allParts = writeHeader(out) && writeParts(out);
@@ -108,7 +102,9 @@ public final class FrameEncoder {
         return complete;
     }
 
-    /** For all that was written since {@code start}: each call costs as much as some hundred bytes. */
+    /**
+     * Adds everything since {@code start} in one update, because each update costs as much as several hundred bytes.
+     */
     private void addToChecksum(int start, ByteBuffer out) {
         int end = out.limit();
         crc.update(out.flip().position(start));

@@ -2,7 +2,7 @@ package io.balsa.raft.transport.http.wire;
 
 import java.io.IOException;
 
-/** What came in is no frame. The stream it came on cannot be trusted any more and ends; nothing else does. */
+/** A stream carried malformed data. Only that stream is closed. */
 public final class FrameException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -8,10 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes frames off a stream of bytes, and trusts none of them: whatever arrives, the outcome is a frame, the end, or an
- * {@link IOException}, and no more memory is taken than the longest frame allowed.
- *
- * <p>For one thread.
+ * Decodes frames from an untrusted stream. Any input yields a frame, the end of the stream or an {@link IOException},
+ * and allocates no more than the largest frame allowed. Not thread-safe.
  */
 public final class FrameReader {
 
@@ -22,10 +20,10 @@ public final class FrameReader {
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
     private final CRC32C crc = new CRC32C();
 
-    // The run that is being read: its checksum was right.
+    // The current run, whose checksum has been verified.
     private FrameType type = FrameType.KEEP_ALIVE;
     private int group;
-    private int runBytes; // that its frames still take
+    private int runBytes; // not read yet
 
     public FrameReader(InputStream in, int maxFrameBytes) {
         this.in = in;
@@ -33,10 +31,9 @@ public final class FrameReader {
     }
 
     /**
-     * The next frame; null if the stream has ended between two runs. Blocks until there is one.
+     * Blocks for the next frame; returns null if the stream ends between two runs.
      *
-     * @throws FrameException if there is something else
-     * @throws IOException if the connection has failed
+     * @throws FrameException if the data is malformed
      */
     @Nullable
     public WireFrame next() throws IOException {
@@ -46,11 +43,7 @@ public final class FrameReader {
         return fill(WireFrame.HEADER_BYTES) ? beginRun() : null;
     }
 
-    /**
-     * The next frame, if all of its run is here already; else null.
-     *
-     * @throws FrameException if there is something else
-     */
+    /** Like {@link #next}, but never blocks: returns null unless the frame's whole run is already buffered. */
     @Nullable
     public WireFrame nextBuffered() throws IOException {
         if (runBytes > 0) {
@@ -84,7 +77,7 @@ public final class FrameReader {
     }
 
     private void readHeader() throws FrameException {
-        buffer.getInt(); // its length
+        buffer.getInt(); // skips the length
         FrameType known = FrameType.ofCode(buffer.get());
         byte flags = buffer.get();
         short reserved = buffer.getShort();
@@ -114,12 +107,12 @@ public final class FrameReader {
         }
         int start = buffer.position();
         int end = start + length;
-        byte[] payload = Arrays.copyOfRange(buffer.array(), start, end); // unlike others it need not be zeroed first
+        byte[] payload = Arrays.copyOfRange(buffer.array(), start, end); // unlike a new array, needs no zeroing
         buffer.position(runBytes == 0 ? end + WireFrame.TRAILER_BYTES : end);
         return new WireFrame(type, group, payload);
     }
 
-    /** The one frame of a run that is longer than the buffer. */
+    /** Reads a run that is larger than the buffer. Such a run holds exactly one frame. */
     private WireFrame readLarge(int runLength) throws IOException {
         if (!fill(WireFrame.LENGTH_BYTES)) {
             throw truncated();
@@ -141,7 +134,7 @@ public final class FrameReader {
     private void readInto(byte[] payload) throws IOException {
         int done = Math.min(payload.length, buffer.remaining());
         buffer.get(payload, 0, done);
-        // What a large frame lacks goes straight to its place, not through the buffer.
+        // Read the bulk of a large frame directly into its array, bypassing the buffer.
         while (payload.length - done >= BUFFER_BYTES) {
             int count = in.read(payload, done, payload.length - done);
             if (count < 0) {
@@ -158,7 +151,7 @@ public final class FrameReader {
         }
     }
 
-    /** Whether there are so many bytes in the buffer now; false if the stream has ended before the first of them. */
+    /** Blocks until the buffer holds {@code wanted} bytes; returns false if the stream ends with the buffer empty. */
     private boolean fill(int wanted) throws IOException {
         if (buffer.remaining() >= wanted) {
             return true;

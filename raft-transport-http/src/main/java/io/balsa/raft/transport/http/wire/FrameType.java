@@ -3,7 +3,7 @@ package io.balsa.raft.transport.http.wire;
 import io.balsa.raft.transport.Lane;
 import org.jspecify.annotations.Nullable;
 
-/** What a frame on the wire is: a frame of a lane, or one of ours that keeps the stream alive. */
+/** The type of a frame on the wire: its lane, with heartbeats sent as urgent, or a keep-alive. */
 public enum FrameType {
     URGENT(1),
     ENTRIES(2),

@@ -7,16 +7,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a server says of itself before it opens a stream, in the headers of a request without a body: an answer without a
- * body is one packet, while one with a body would wait 40 ms for an acknowledgement (Nagle).
+ * The handshake that a node sends before it opens a stream. Request and response use only headers, so each is one
+ * packet. A response with a body would wait 40 ms for a delayed TCP acknowledgement (Nagle's algorithm).
  *
- * @param sender who wants to send
- * @param protocols what it speaks
- * @param receiver who it believes to talk to
- * @param kind which stream it wants to open
- * @param incarnation drawn when the sender's process began: two that differ are two processes
- * @param session of which stream it wants to know whether it is still heard, instead of opening one
- * @param address where the sender says it is reached, not validated; empty if it does not know or is an older release
+ * @param receiver the node that the sender expects at this address
+ * @param incarnation a random number that distinguishes the sender from another process with the same id
+ * @param session present in a probe, which asks whether that stream is still received instead of opening one
+ * @param address the sender's advertised address, not validated; empty if it has none or is an older release
  */
 public record Hello(
         NodeIdentity sender,
@@ -39,16 +36,16 @@ public record Hello(
     public static final String SESSION = "raft-session";
     public static final String ADDRESS = "raft-address";
 
-    /** In an answer: who answers. */
+    /** Response header: the id of the responding node. */
     public static final String NODE = "raft-node";
 
-    /** In a refusal: why, in one sentence. */
+    /** Response header of a refusal: the reason, in one sentence. */
     public static final String REASON = "raft-reason";
 
     public static final int ACCEPTED = 204;
     public static final int MALFORMED = 400;
 
-    /** Not 401, for then the client would look for a password. */
+    /** Not 401, which would make the client look for a password. */
     public static final int FORBIDDEN = 403;
 
     public static final int WRONG_PEER = 409;
@@ -57,14 +54,13 @@ public record Hello(
 
     private static final int HEXADECIMAL = 16;
 
-    /** No header of ours is longer; what is gets no parser to chew on. */
+    /** Longer values are rejected without being parsed; no valid one is that long. */
     private static final int MAX_HEADER_LENGTH = 256;
 
     /**
-     * Reads a hello from the headers of a request.
+     * Parses a hello from request headers, which {@code header} looks up by name.
      *
-     * @param header the value of a header, if it is there
-     * @throws IllegalArgumentException in one sentence that repeats nothing the peer has written
+     * @throws IllegalArgumentException with a one-sentence message that quotes nothing from the request
      */
     public static Hello read(Function<String, Optional<String>> header) {
         NodeIdentity sender = read(
@@ -109,7 +105,7 @@ public record Hello(
         }
     }
 
-    /** Says which header is wrong, and keeps the sentence when one is read within another. */
+    /** Names the faulty header. A type of its own, so that an enclosing {@code read} does not replace the message. */
     private static final class MalformedHeaderException extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1L;

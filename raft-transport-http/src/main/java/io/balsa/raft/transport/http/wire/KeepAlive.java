@@ -5,21 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a server says on each of its streams a few times in a silence timeout: that it lives, and which streams of the
- * receiver it has heard lately. That is the one proof that a stream reaches its end, for HTTP itself tells nothing before the
- * body has ended.
+ * A message sent on each stream several times per silence timeout. It shows that the sender is alive, and acknowledges
+ * the streams that it receives from the peer. HTTP itself confirms nothing until a request's body has ended.
  *
- * @param sentNanos by the clock of the sender; means nothing to anybody else, who only repeats it
- * @param acks the streams that lead to the sender
+ * @param sentNanos the sender's clock; the peer only echoes it
  */
 public record KeepAlive(long sentNanos, List<Ack> acks) {
 
     /**
-     * A stream that has been heard.
+     * Acknowledges the stream of one session.
      *
-     * @param session which one
-     * @param echoNanos what the last keep-alive on it said in {@link KeepAlive#sentNanos}; 0 if there was none
-     * @param heldNanos how long ago that one came, so that the round trip can be told from the time between two of them
+     * @param echoNanos the {@link KeepAlive#sentNanos} of the last keep-alive on that stream; 0 if there was none
+     * @param heldNanos how long ago that keep-alive arrived; the peer subtracts this to get the round-trip time
      */
     public record Ack(long session, long echoNanos, long heldNanos) {}
 
@@ -34,11 +31,7 @@ public record KeepAlive(long sentNanos, List<Ack> acks) {
         return out.flip();
     }
 
-    /**
-     * Reads what was written by {@link #encode}.
-     *
-     * @throws FrameException if it was not
-     */
+    /** Decodes the output of {@link #encode}, and throws for anything else. */
     public static KeepAlive decode(ByteBuffer payload) throws FrameException {
         ByteBuffer in = payload.duplicate();
         if (in.remaining() % BYTES_EACH != Long.BYTES) {

@@ -4,15 +4,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A range of versions of the protocol, written {@code 1-3}.
- *
- * @param lowest at least 1
- * @param highest at least the lowest
- */
+/** An inclusive range of protocol versions from 1 upwards, written as {@code 1-3}. */
 public record ProtocolRange(int lowest, int highest) {
 
-    /** What this code speaks. */
     public static final ProtocolRange SUPPORTED = new ProtocolRange(1, 1);
 
     private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
@@ -23,11 +17,7 @@ public record ProtocolRange(int lowest, int highest) {
         }
     }
 
-    /**
-     * The range that is written so.
-     *
-     * @throws IllegalArgumentException if it is none
-     */
+    /** Parses a range; throws {@link IllegalArgumentException} if it is malformed. */
     static ProtocolRange parse(String text) {
         Matcher range = WRITTEN.matcher(text);
         if (!range.matches()) {
@@ -36,7 +26,6 @@ public record ProtocolRange(int lowest, int highest) {
         return new ProtocolRange(Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)));
     }
 
-    /** The highest version that both speak. */
     public Optional<Integer> highestCommon(ProtocolRange other) {
         int chosen = Math.min(highest, other.highest);
         return chosen < Math.max(lowest, other.lowest) ? Optional.empty() : Optional.of(chosen);

@@ -4,7 +4,7 @@ import io.balsa.raft.transport.Lane;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The two streams that may lead from one server to another; each has a connection, a session and a queue of its own. */
+/** The two streams from one node to another. Each has its own connection, session and queue. */
 public enum StreamKind {
     /** Votes, heartbeats, entries and their acknowledgements: always open. */
     MAIN,
@@ -15,7 +15,7 @@ public enum StreamKind {
         return lane == Lane.BULK ? BULK : MAIN;
     }
 
-    /** What a header calls it. */
+    /** The value of the {@code raft-stream} header. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

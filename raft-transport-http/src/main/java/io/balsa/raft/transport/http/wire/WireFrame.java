@@ -1,33 +1,28 @@
 package io.balsa.raft.transport.http.wire;
 
 /**
- * A frame as it came off the wire. The array is not copied: it belongs to whoever takes the frame.
+ * A decoded frame. The consumer owns the payload, which is not copied.
  *
- * <p>Frames travel in <b>runs</b>: some that follow one another, are of one type and for one group have one header and one checksum,
- * for a checksum over a few bytes costs far more a byte than one over many.
+ * <p>Frames travel in <b>runs</b>: consecutive frames of one type and group share a header and a checksum, because a
+ * checksum over few bytes costs far more per byte.
  *
- * @param type what it is
- * @param group which Raft group it is for; 0 in a frame of our own
- * @param payload its bytes
+ * @param group the Raft group; 0 in a keep-alive
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared, and a copy of a snapshot chunk would be dear
+@SuppressWarnings("ArrayRecordComponent") // never compared, and copying a snapshot chunk is expensive
 public record WireFrame(FrameType type, int group, byte[] payload) {
 
-    /** Before the frames of a run: u32 length of all of them, u8 type, u8 flags, u16 reserved, u32 group; big-endian. */
+    /** A run's header, big-endian: u32 length of its frames, u8 type, u8 flags, u16 reserved, u32 group. */
     public static final int HEADER_BYTES = 12;
 
-    /** Before the payload of each frame: u32 its length. */
+    /** A frame's prefix: the u32 length of its payload. */
     public static final int LENGTH_BYTES = 4;
 
-    /** After the frames of a run: u32 CRC32C of everything before it. */
+    /** A run's trailer: the u32 CRC32C of its header and frames. */
     public static final int TRAILER_BYTES = 4;
 
-    /** What a frame takes on the wire at most, beside its payload. */
+    /** The most bytes that the wire format adds to a payload. */
     public static final int OVERHEAD_BYTES = HEADER_BYTES + LENGTH_BYTES + TRAILER_BYTES;
 
-    /**
-     * How long a run of several frames may be, all included. It can be read only when all of it is there, so a longer one would
-     * only keep the receiver waiting.
-     */
+    /** The largest wire size of a run of several frames. A longer run would delay its first frame. */
     static final int MAX_RUN_BYTES = 8 << 10;
 }

@@ -19,13 +19,13 @@ import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A transport that is part of an HTTPS server which asks nobody for a certificate. */
+/** The transport is mounted in an HTTPS server that requests no client certificates. */
 @DisplayName("A transport without TLS of its own")
 class ConnectionCheckTest {
 
     private static final NodeIdentity SENDER = new NodeIdentity("test", NodeId.of(2), 2);
 
-    /** A request that came in at this address. */
+    /** A stub request that arrived at the given local address. */
     private static final class ArrivedAt extends HttpsExchange {
 
         private final InetSocketAddress address;
@@ -40,7 +40,7 @@ class ConnectionCheckTest {
         }
 
         private static UnsupportedOperationException unused() {
-            return new UnsupportedOperationException("nobody asks for this");
+            return new UnsupportedOperationException("the check does not call this");
         }
 
         @Override
@@ -130,7 +130,7 @@ class ConnectionCheckTest {
     }
 
     @Test
-    @DisplayName("takes nothing from other machines, though the server around it may have TLS")
+    @DisplayName("rejects other machines, even if the enclosing server has TLS")
     void rejectsRemoteConnections() throws UnknownHostException {
         ConnectionCheck check = new ConnectionCheck(Optional.empty(), false);
 
@@ -140,7 +140,7 @@ class ConnectionCheckTest {
     }
 
     @Test
-    @DisplayName("takes everything if that is allowed")
+    @DisplayName("accepts other machines if plain HTTP is allowed")
     void acceptsRemoteConnectionsIfAllowed() throws UnknownHostException {
         ConnectionCheck check = new ConnectionCheck(Optional.empty(), true);
 

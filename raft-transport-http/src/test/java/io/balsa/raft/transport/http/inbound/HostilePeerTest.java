@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Whoever sends what no peer would")
+@DisplayName("A misbehaving client")
 @Timeout(60)
 class HostilePeerTest {
 
     private static final byte[] GOOD_FRAME =
             Frames.encoded(FrameType.ENTRIES, 1, ByteBuffer.allocate(4).putInt(0, 42));
 
-    /** Nobody is given up here because the machine is busy for a moment. */
+    /** Long enough that a briefly busy machine causes no silence timeout. */
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     private final LogCapture log = new LogCapture();
@@ -58,7 +58,7 @@ class HostilePeerTest {
     }
 
     @Test
-    @DisplayName("loses that connection, but what came before was taken")
+    @DisplayName("is disconnected for a malformed frame, but its earlier frames are delivered")
     void losesItsConnection() throws IOException {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.openStream();
@@ -77,7 +77,7 @@ class HostilePeerTest {
     }
 
     @Test
-    @DisplayName("loses its connection for a frame of another stream")
+    @DisplayName("is disconnected for a bulk frame on the main stream")
     void losesItsConnectionForTheWrongLane() throws IOException {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.openStream();
@@ -90,7 +90,7 @@ class HostilePeerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "zzz", "", "7fffffffffffffff"})
-    @DisplayName("gets no stream without a session, and no answer either")
+    @DisplayName("is disconnected without a response if it opens a stream without a session")
     void getsNoStreamWithoutASession(String session) throws IOException {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.beginStream(session);
@@ -132,7 +132,7 @@ class HostilePeerTest {
 
     @Tag("long")
     @Test
-    @DisplayName("loses a stream on which it says nothing")
+    @DisplayName("is disconnected if its stream stays silent")
     void losesASilentStream() throws IOException {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.openStream();
@@ -143,7 +143,7 @@ class HostilePeerTest {
 
     @Tag("long")
     @Test
-    @DisplayName("cannot occupy our threads with half a request")
+    @DisplayName("cannot hold server threads with incomplete requests")
     void cannotOccupyThreads() throws IOException {
         List<RawPeer> peers = new ArrayList<>();
         try {
@@ -164,7 +164,7 @@ class HostilePeerTest {
     }
 
     @Test
-    @DisplayName("harms nobody with bytes at random")
+    @DisplayName("delivers no frame by sending random bytes")
     void deliversNothingWithRandomBytes() throws IOException {
         Random random = new Random(3);
         for (int i = 0; i < 50; i++) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The log of those who are turned away")
+@DisplayName("The refusal log")
 class RefusalLogTest {
 
     private final LogCapture log = new LogCapture();
@@ -22,38 +22,38 @@ class RefusalLogTest {
     }
 
     private void refuse(String client) {
-        refusals.refused(client, "why not", nowNanos);
+        refusals.refused(client, "a reason", nowNanos);
     }
 
     @Test
-    @DisplayName("has each of them once, until he was let in or ten minutes have passed")
+    @DisplayName("logs a client once, until it is accepted or ten minutes pass")
     void logsEachClientOnce() {
         refuse("n2");
         refuse("n2");
-        assertThat(log.linesWith("n1: rejected n2: why not")).hasSize(1);
+        assertThat(log.linesWith("n1: rejected n2: a reason")).hasSize(1);
 
         refusals.forget("n2");
         refuse("n2");
-        assertThat(log.linesWith("n1: rejected n2: why not")).hasSize(2);
+        assertThat(log.linesWith("n1: rejected n2: a reason")).hasSize(2);
 
         nowNanos += TimeUnit.MINUTES.toNanos(11);
         refuse("n2");
-        assertThat(log.linesWith("n1: rejected n2: why not")).hasSize(3);
+        assertThat(log.linesWith("n1: rejected n2: a reason")).hasSize(3);
     }
 
     @Test
-    @DisplayName("cannot be filled by those who call themselves something new each time, but counts them")
+    @DisplayName("limits its rate if clients keep changing their names, and counts the omitted lines")
     void limitsItsRate() {
         for (int i = 0; i < 1000; i++) {
-            refuse("stranger " + i);
+            refuse("client " + i);
         }
-        assertThat(log.linesWith("rejected stranger")).hasSize(20);
+        assertThat(log.linesWith("rejected client")).hasSize(20);
 
         nowNanos += TimeUnit.SECONDS.toNanos(10);
         refuse("another");
         refuse("yet another");
 
         assertThat(log.linesWith("another"))
-                .containsExactly("n1: rejected another: why not (980 more rejections not logged)");
+                .containsExactly("n1: rejected another: a reason (980 more rejections not logged)");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class BackoffTest {
 
     @Test
-    @DisplayName("The wait before a dial is a random part of a bound that doubles up to a limit")
+    @DisplayName("is a random fraction of a bound that doubles up to a limit")
     void backsOff() {
         RandomGenerator highest = new RandomGenerator() {
             @Override
@@ -36,7 +36,7 @@ class BackoffTest {
     }
 
     @Test
-    @DisplayName("The wait before a dial is never nothing")
+    @DisplayName("is never zero")
     void waitsAtLeastANanosecond() {
         Backoff backoff = new Backoff(
                 new HttpTransportOptions.Reconnect(Duration.ofNanos(1), Duration.ofNanos(2)), new SplittableRandom(1));

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The client of a transport")
+@DisplayName("A dialer")
 class DialerTest {
 
     private static final HttpTransportOptions OPTIONS = new HttpTransportOptions(
@@ -29,7 +29,7 @@ class DialerTest {
             new SplittableRandom(1));
 
     @Test
-    @DisplayName("loads nothing of TLS if it speaks plain HTTP, and so begins sooner")
+    @DisplayName("skips the slow TLS initialization for plain HTTP")
     void loadsNoTls() {
         NodeIdentity self = new NodeIdentity("test", NodeId.of(1), 1);
         ExecutorService threads = Executors.newCachedThreadPool();

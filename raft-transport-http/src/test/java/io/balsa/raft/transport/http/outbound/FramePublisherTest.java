@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The body of a stream")
 class FramePublisherTest {
 
-    /** Asks for nothing by itself. */
+    /** A subscriber that never requests buffers itself. */
     private static final class Client implements Flow.Subscriber<ByteBuffer> {
         private final List<ByteBuffer> buffers = new ArrayList<>();
         private final List<Throwable> errors = new ArrayList<>();
@@ -47,7 +47,7 @@ class FramePublisherTest {
         @Override
         public void onComplete() {}
 
-        /** What came, as numbers; frames of our own do not count. */
+        /** The number at the start of each published frame. */
         List<Integer> numbers() throws IOException {
             ByteArrayOutputStream wire = new ByteArrayOutputStream();
             for (ByteBuffer buffer : buffers) {
@@ -91,7 +91,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("lets urgent frames overtake all that waits")
+    @DisplayName("sends urgent frames ahead of queued ones")
     void urgentFramesOvertake() throws IOException {
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
         queue.offer(Frames.numbered(Lane.ENTRIES, 2));
@@ -104,7 +104,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("sends nothing unasked, and what waits when asked")
+    @DisplayName("sends queued frames only on demand")
     void waitsForDemand() throws IOException {
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
         publisher.flush();
@@ -116,7 +116,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("sends on the thread that flushes if there is little, once there is demand")
+    @DisplayName("writes a small backlog on the flushing thread")
     void flushesOnTheCallingThread() throws IOException {
         publisher.request(1);
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
@@ -128,7 +128,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("sends two buffers of at most 64 KiB, and leaves it to another thread to send more")
+    @DisplayName("writes two buffers of at most 64 KiB, and leaves the rest to the executor")
     void leavesALargeBacklogToTheExecutor() throws IOException {
         publisher.request(100);
         queue.offer(Frames.sized(Lane.ENTRIES, 1, 1 << 20));
@@ -143,7 +143,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("ends, when it is to be replaced, after the frame that is under way; what waits is for the next one")
+    @DisplayName("finishes after the current frame, and leaves the queue for the next stream")
     void finishesTheCurrentFrame() throws IOException {
         publisher.request(1);
         queue.offer(Frames.sized(Lane.ENTRIES, 1, 2 * SendBuffers.MAX_BYTES));
@@ -158,14 +158,13 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("is sent from two buffers in turns, while the client sends them as it should")
+    @DisplayName("alternates between two buffers if the client consumes them")
     void reusesBuffers() {
         assertThat(buffersOfTen(publisher)).isEqualTo(2);
     }
 
     @Test
-    @DisplayName(
-            "is never sent from the same buffer again with TLS, which looks at it once more after it has taken all")
+    @DisplayName("reuses no buffer with TLS, whose client accesses a consumed buffer again")
     void reusesNoBufferWithTls() {
         FramePublisher encrypted = publisher(true);
         encrypted.subscribe(client);
@@ -173,7 +172,7 @@ class FramePublisherTest {
         assertThat(buffersOfTen(encrypted)).isEqualTo(10);
     }
 
-    /** In how many buffers ten frames came, each of which was taken before the next was sent. */
+    /** Sends ten frames, consuming each before the next, and returns the number of distinct buffers. */
     private int buffersOfTen(FramePublisher sending) {
         for (int i = 0; i < 10; i++) {
             queue.offer(Frames.numbered(Lane.ENTRIES, i));
@@ -187,7 +186,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("leaves alone what the client has not sent yet, however much it asks for")
+    @DisplayName("never overwrites a buffer that the client has not consumed")
     void leavesUnsentBuffersAlone() throws IOException {
         for (int i = 0; i < 10; i++) {
             queue.offer(Frames.numbered(Lane.ENTRIES, i));
@@ -198,7 +197,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("never writes on a thread that is interrupted, for that would close the connection")
+    @DisplayName("never writes on an interrupted thread, which would close the connection")
     void neverWritesOnAnInterruptedThread() throws IOException {
         publisher.request(1);
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
@@ -213,7 +212,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("sends the newest keep-alive first, and only that")
+    @DisplayName("sends only the newest keep-alive, ahead of all frames")
     void sendsTheNewestKeepAliveFirst() throws IOException {
         queue.offer(Frames.numbered(Lane.URGENT, 1));
         publisher.keepAlive(ByteBuffer.allocate(8).putInt(0, 8));
@@ -225,7 +224,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("exists once: whoever subscribes second is turned away")
+    @DisplayName("rejects a second subscriber")
     void refusesASecondSubscriber() {
         Client second = new Client();
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A lane into which several threads put frames while another takes them out")
+@DisplayName("A frame queue")
 class FrameQueueTest {
 
     private static final int THREADS = 4;
@@ -27,9 +27,9 @@ class FrameQueueTest {
 
     private final ByteBuffer body = ByteBuffer.allocate(FRAME_BYTES); // shared by all frames
 
-    /** More than 4 GiB pass through it, so that its count of bytes wraps around. */
+    /** More than 4 GiB pass through the lane, so its byte offsets wrap around. */
     @Test
-    @DisplayName("loses none, keeps the order of each thread, and never holds more than it may")
+    @DisplayName("keeps every frame, each producer's order and its bound under concurrent use")
     void keepsOrderAndBound() throws Exception {
         FrameQueue queue = new FrameQueue(Map.of(Lane.ENTRIES, MAX_BYTES));
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
@@ -60,7 +60,7 @@ class FrameQueueTest {
     }
 
     @Test
-    @DisplayName("A queue refuses what is beyond the bound of its lane, and has room again afterwards")
+    @DisplayName("refuses frames while their lane is full")
     void boundsALane() {
         int frameBytes = 100 + WireFrame.OVERHEAD_BYTES;
         FrameQueue queue = new FrameQueue(Map.of(Lane.URGENT, frameBytes, Lane.ENTRIES, 2 * frameBytes));
@@ -80,7 +80,7 @@ class FrameQueueTest {
     }
 
     @Test
-    @DisplayName("Of the heartbeats of a group only the newest waits, before everything else")
+    @DisplayName("keeps only the newest heartbeat of each group, ahead of all other frames")
     void keepsTheNewestHeartbeat() {
         FrameQueue queue = new FrameQueue(Map.of(Lane.HEARTBEAT, 10_000, Lane.URGENT, 10_000));
         Frame urgent = Frames.numbered(Lane.URGENT, 7);
@@ -106,7 +106,7 @@ class FrameQueueTest {
             ByteBuffer head = ByteBuffer.allocate(Integer.BYTES).putInt(0, number);
             Frame frame = new Frame(group, Lane.ENTRIES, List.of(head, body));
             while (!queue.offer(frame)) {
-                Thread.onSpinWait(); // there is no room
+                Thread.onSpinWait(); // the lane is full
             }
         }
     }

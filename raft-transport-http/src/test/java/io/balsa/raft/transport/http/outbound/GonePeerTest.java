@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What counts as evidence that the process of a peer is no more: the others may elect another leader at once then. */
+/** Tests the evidence that a peer's process is dead, which lets the other nodes elect a leader at once. */
 @DisplayName("A peer is reported as gone")
 @Timeout(60)
 class GonePeerTest {
@@ -34,7 +34,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("when it has ended our stream and refuses another, and once only")
+    @DisplayName("once, after it closes the stream and refuses a new connection")
     void endedAndRefused() {
         Server two = Server.start(2);
         Server.connect(one, two);
@@ -48,7 +48,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("again when it was there meanwhile")
+    @DisplayName("again after it has restarted and stopped again")
     void goneAgain() {
         Server two = Server.start(2);
         Server.connect(one, two);
@@ -66,7 +66,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("when all that it sent has been taken, and not before: it would seem to be back")
+    @DisplayName("only after its last frame is delivered, which would otherwise make it look alive")
     void afterItsLastFrame() {
         Server two = Server.start(2);
         Server.connect(one, two);
@@ -85,7 +85,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("when it had come to us, though we have never reached it")
+    @DisplayName("if it had connected to this node, even though this node never reached it")
     void neverReached() {
         Server two = Server.start(2);
         one.setPeers(Member.of(2, Server.closedAddress()));
@@ -100,7 +100,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("not if there never was a stream to it, or from it")
+    @DisplayName("only if a stream to or from it has existed")
     void neverConnected() {
         one.setPeers(Member.of(2, Server.closedAddress()));
 
@@ -111,7 +111,7 @@ class GonePeerTest {
 
     @Tag("long")
     @Test
-    @DisplayName("not if somebody still listens at its address")
+    @DisplayName("only if its address no longer accepts connections")
     void stillListens() throws IOException {
         try (SilentPeer two = SilentPeer.afterHello(2)) {
             one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));
@@ -125,7 +125,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("not if it was silent before: a network that is cut may refuse connections, too")
+    @DisplayName("only if it was not silent first, because a network partition may also refuse connections")
     void silentBefore() throws IOException {
         SilentPeer two = SilentPeer.afterHello(2);
         one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));

@@ -36,7 +36,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("comes back when its peer has restarted on the same port")
+    @DisplayName("reconnects after its peer restarts on the same port")
     void reconnectsAfterARestart() {
         Server two = Server.start(2);
         Server.connect(one, two);
@@ -71,7 +71,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("stays as it is when its peer's address changes, until it is dialled again")
+    @DisplayName("keeps its open stream when its peer's address changes")
     void keepsAnOpenStreamWhenTheAddressChanges() {
         try (Server two = Server.start(2)) {
             Server.connect(one, two);
@@ -85,7 +85,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("stays up when nothing is sent, also if the peer does not know us, and we are heard by nobody else")
+    @DisplayName("stays up while idle, even if the peer has no link back")
     void staysUpWhenIdle() {
         try (Server two = Server.start(2)) {
             one.setPeers(two.member());
@@ -101,7 +101,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("to a peer that hangs from the start blocks nobody, and the peer is reported as unreachable")
+    @DisplayName("never blocks the sender if the peer hangs from the start, and reports the peer as unreachable")
     void doesNotBlockIfThePeerHangs() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart();
                 Server impatient =
@@ -119,7 +119,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("to a peer that reads nothing blocks nobody, drops what is too much, and is dialled again")
+    @DisplayName("drops the overflow and redials if the peer stops reading")
     void detectsAHalfOpenPeer() throws IOException {
         try (SilentPeer silent = SilentPeer.afterHello(2)) {
             one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
@@ -138,7 +138,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("counts what it drops because a queue is full, for each lane")
+    @DisplayName("counts the frames that overflow any lane")
     void countsQueueOverflows() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart();
                 Server small = Server.start(3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
@@ -155,7 +155,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("drops a frame that is longer than a frame may be, and goes on")
+    @DisplayName("drops an oversized frame and keeps working")
     void dropsAnOversizedFrame() {
         try (Server two = Server.start(2)) {
             Server.connect(one, two);
@@ -170,7 +170,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("opens a stream of its own for snapshots with the first of them, and again after it was lost")
+    @DisplayName("opens the bulk stream for the first snapshot chunk, and reopens it after a loss")
     void opensTheBulkStreamWhenNeeded() {
         Server two = Server.start(2);
         Server.connect(one, two);
@@ -209,7 +209,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("counts what goes over it")
+    @DisplayName("counts its traffic")
     void countsTraffic() {
         try (Server two = Server.start(2)) {
             Server.connect(one, two);
@@ -224,7 +224,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("tells what it is at: its state, what waits, and how long a round trip takes")
+    @DisplayName("reports its state, queued bytes and round-trip time")
     void reportsItsStatus() throws IOException {
         try (Server two = Server.start(2);
                 SilentPeer silent = SilentPeer.fromTheStart();
@@ -248,7 +248,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("to a peer that reads nothing takes no more memory than its queue may have, and a little")
+    @DisplayName("uses little more memory than its queue's capacity if the peer stops reading")
     void boundsItsMemory() throws IOException {
         int bound = 4 << 20;
         try (SilentPeer silent = SilentPeer.afterHello(2);
@@ -274,7 +274,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("to an address that is none is no reason to fail, but said")
+    @DisplayName("to an invalid address is logged, and does not affect other links")
     void ignoresAnInvalidAddress() {
         try (LogCapture log = new LogCapture();
                 Server two = Server.start(2)) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LogDeduplicatorTest {
 
     @Test
-    @DisplayName("What was said last about a subject is no news")
+    @DisplayName("reports only changes of a subject's state")
     void reportsOnlyChanges() {
         LogDeduplicator logged = new LogDeduplicator();
 

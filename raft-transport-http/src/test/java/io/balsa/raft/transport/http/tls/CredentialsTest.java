@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Files of certificates")
+@DisplayName("Certificate files")
 class CredentialsTest {
 
     @TempDir
@@ -50,7 +50,7 @@ class CredentialsTest {
     }
 
     @Test
-    @DisplayName("may have words around what is meant, and other things than that")
+    @DisplayName("may contain other text and other PEM blocks")
     void mayContainOtherText() throws IOException {
         Path all = directory.resolve("all.pem");
         Files.writeString(
@@ -62,20 +62,20 @@ class CredentialsTest {
     }
 
     @Test
-    @DisplayName("that are not there are named")
+    @DisplayName("are named in the error if they are missing")
     void mustExist() {
         assertRefused(directory.resolve("none"), issued.keyFile(), "none");
     }
 
     @Test
-    @DisplayName("without a certificate, or without a key, are refused")
+    @DisplayName("are refused without a certificate or without a key")
     void needACertificateAndAKey() {
         assertRefused(issued.keyFile(), issued.keyFile(), "no certificate found");
         assertRefused(issued.certificateFile(), issued.certificateFile(), "no private key found");
     }
 
     @Test
-    @DisplayName("with a key in another form are refused with the command that converts it")
+    @DisplayName("are refused if the key's format is unsupported, with the command that converts it")
     void needASupportedKeyFormat() throws IOException {
         Path key = directory.resolve("ec.key");
         TestAuthority.writePem(key, "EC PRIVATE KEY", new byte[] {1, 2, 3});
@@ -84,7 +84,7 @@ class CredentialsTest {
     }
 
     @Test
-    @DisplayName("that are damaged are refused")
+    @DisplayName("are refused if they are corrupt")
     void mustNotBeCorrupt() throws IOException {
         Path corrupt = directory.resolve("damaged");
         TestAuthority.writePem(corrupt, "PRIVATE KEY", new byte[] {1, 2, 3});
@@ -95,7 +95,7 @@ class CredentialsTest {
     }
 
     @Test
-    @DisplayName("must belong to one another")
+    @DisplayName("are refused if the key does not match the certificate")
     void needAMatchingKey() throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
@@ -109,7 +109,7 @@ class CredentialsTest {
     }
 
     @Test
-    @DisplayName("of the PKCS #12 kind need their password, a key and an authority")
+    @DisplayName("in PKCS #12 format must exist and need their password")
     void readsKeyStores() throws GeneralSecurityException, IOException {
         Path store = authority.keyStore(issued, "right");
 
@@ -194,7 +194,7 @@ class CredentialsTest {
         "1, 100, replace the certificate soon: CN=root",
         "100, -1, certificate (CN=mid) expired on"
     })
-    @DisplayName("are watched for expiry along the chain, in whatever order it is written")
+    @DisplayName("are checked for expiry along the whole chain, in any order")
     void watchesTheChain(int rootDays, int midDays, String warning) throws GeneralSecurityException, IOException {
         TestAuthority root = new TestAuthority("root", directory, Optional.empty(), Duration.ofDays(rootDays));
         TestAuthority mid = new TestAuthority("mid", directory, Optional.of(root), Duration.ofDays(midDays));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A server that knows a shared secret")
+@DisplayName("A node with a shared secret")
 @Timeout(60)
 class SharedSecretTest {
 
@@ -48,7 +48,7 @@ class SharedSecretTest {
     }
 
     @Test
-    @DisplayName("talks to others that know it, encrypted")
+    @DisplayName("connects to peers that have the same secret")
     void connectsWithTheSameSecret() throws IOException {
         try (Server two = server(2, Optional.of(SECRET + "\n"))) {
             Server.connect(one, two);
@@ -59,7 +59,7 @@ class SharedSecretTest {
     }
 
     @Test
-    @DisplayName("turns away who knows another")
+    @DisplayName("rejects a peer with another secret")
     void rejectsAnotherSecret() throws IOException {
         try (Server two = server(2, Optional.of(OTHER))) {
             Server.connect(one, two);
@@ -74,7 +74,7 @@ class SharedSecretTest {
     }
 
     @Test
-    @DisplayName("turns away who knows none")
+    @DisplayName("rejects a peer without a secret")
     void rejectsAPeerWithoutASecret() throws IOException {
         try (Server two = server(2, Optional.empty())) {
             Server.connect(one, two);
@@ -87,7 +87,7 @@ class SharedSecretTest {
     }
 
     @Test
-    @DisplayName("accepts a second one, so that it can be replaced")
+    @DisplayName("also accepts the file's second secret, which allows rotation")
     void acceptsASecondSecret() throws IOException {
         try (Server two = server(2, Optional.of(OTHER + "\n" + SECRET));
                 Server three = server(3, Optional.of(SECRET + "\n" + OTHER))) {
@@ -100,7 +100,7 @@ class SharedSecretTest {
 
     @ParameterizedTest
     @CsvSource({"'', no secret found", "too-short, a secret needs at least 32 random characters"})
-    @DisplayName("does not start with a bad one")
+    @DisplayName("does not start with an invalid secret file")
     void refusesAnInvalidFile(String content, String reason) {
         assertThatThrownBy(() -> server(2, Optional.of(content)))
                 .isInstanceOf(TransportException.class)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node 1 has all that it needs; node 2 is the one that is tested. What is asserted is what operators of both read. */
+/** Node 1 has valid credentials, and node 2 varies. The tests assert the log lines that operators see on both. */
 @DisplayName("With TLS, a server")
 @Timeout(60)
 class TlsTest {
@@ -51,7 +51,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("that has its certificate is let in, and lets others in")
+    @DisplayName("connects in both directions with a valid certificate")
     void connectsWithAValidCertificate() throws Exception {
         try (Server two = server(2, Optional.of(authority.tls(authority.issue(2))))) {
             Server.connect(one, two);
@@ -75,7 +75,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("may have a context of its own")
+    @DisplayName("may use the application's SSLContext")
     void takesAContext() throws Exception {
         Tls tls = Tls.context(authority.context(Optional.of(authority.issue(2))));
         try (Server two = server(2, Optional.of(tls))) {
@@ -87,7 +87,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("without a certificate gets nowhere")
+    @DisplayName("is rejected without a certificate")
     void needsACertificate() throws Exception {
         assertBothSidesLogRefusal(
                 Tls.context(authority.context(Optional.empty())),
@@ -96,7 +96,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("whose certificate is of another authority gets nowhere")
+    @DisplayName("is rejected with a certificate of another CA")
     void refusesAnotherAuthority() throws Exception {
         TestAuthority.Issued foreign = new TestAuthority("other", directory).issue(2);
 
@@ -110,7 +110,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("that trusts another authority than the others dials nobody")
+    @DisplayName("rejects its peers if it trusts another CA")
     void trustsItsOwnAuthorityOnly() throws Exception {
         TestAuthority other = new TestAuthority("other", directory);
         TestAuthority.Issued issued = authority.issue(2);
@@ -122,7 +122,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("with the certificate of another node gets nowhere")
+    @DisplayName("is rejected with the certificate of another node")
     void refusesAnotherNode() throws Exception {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue(3)),
@@ -134,7 +134,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("with the certificate of another cluster gets nowhere")
+    @DisplayName("is rejected with the certificate of another cluster")
     void refusesAnotherCluster() throws Exception {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://orders/2", Duration.ofDays(90))),
@@ -144,7 +144,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("whose certificate has expired gets nowhere")
+    @DisplayName("is rejected with an expired certificate")
     void refusesAnExpiredCertificate() throws Exception {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://test/2", Duration.ofDays(-1))),
@@ -155,7 +155,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("does not talk to one without, in either direction")
+    @DisplayName("does not connect to a server without TLS, in either direction")
     void needsTlsOnBothSides() {
         assertBothSidesLogRefusal(
                 null,
@@ -165,7 +165,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("whose address asks for TLS is not dialled without")
+    @DisplayName("is not dialled at an https address by a server without TLS")
     void doesNotDialHttpsWithoutTls() {
         try (Server plain = server(3, Optional.empty())) {
             plain.setPeers(new Member(one.id, "https://" + one.transport.address()));
@@ -176,7 +176,7 @@ class TlsTest {
     }
 
     @Test
-    @DisplayName("cannot open a stream with the session of another")
+    @DisplayName("cannot open a stream with another server's session")
     void cannotUseTheSessionOfAnother() throws Exception {
         try (RawPeer nine = raw(authority.issue(9));
                 RawPeer eight = raw(authority.issue(8))) {
@@ -195,7 +195,7 @@ class TlsTest {
                 .createSocket("127.0.0.1", one.transport.port()));
     }
 
-    /** Both sides try, and say why they do not get there. */
+    /** Connects both nodes, and expects these log lines and no delivered frames. */
     private void assertBothSidesLogRefusal(@Nullable Tls tls, String atOne, String atTwo) {
         try (Server two = server(2, Optional.ofNullable(tls))) {
             Server.connect(one, two);

@@ -49,7 +49,7 @@ class FrameReaderTest {
     }
 
     @Test
-    @DisplayName("has this form, byte for byte")
+    @DisplayName("has a fixed encoding")
     void hasAFixedEncoding() {
         byte[] wire = Frames.encoded(FrameType.URGENT, 0x01020304, ByteBuffer.wrap(new byte[] {'h', 'i'}));
 
@@ -60,8 +60,7 @@ class FrameReaderTest {
     }
 
     @Test
-    @DisplayName(
-            "shares its header and its checksum with those behind it that are for the same, as long as they are short")
+    @DisplayName("shares a header and checksum with the following small frames of its type and group")
     void travelsInRuns() throws IOException {
         FrameEncoder encoder = new FrameEncoder();
         ByteBuffer out = ByteBuffer.allocate(100_000);
@@ -88,7 +87,7 @@ class FrameReaderTest {
 
     @ParameterizedTest(name = "{0} bytes")
     @ValueSource(ints = {WireFrame.LENGTH_BYTES + MAX_FRAME_BYTES + 1, Integer.MAX_VALUE, Integer.MIN_VALUE, -1})
-    @DisplayName("is refused before any memory is taken for it, if it announces too many bytes")
+    @DisplayName("is refused before any allocation if its length exceeds the limit")
     void refusesAnOversizedLength(int length) {
         byte[] header = ByteBuffer.allocate(WireFrame.HEADER_BYTES)
                 .putInt(length)
@@ -117,7 +116,7 @@ class FrameReaderTest {
     }
 
     @Test
-    @DisplayName("is refused if a bit has changed, wherever it is")
+    @DisplayName("is refused if any bit is flipped")
     void refusesAnyChangedBit() {
         byte[] wire = Frames.encoded(FrameType.ENTRIES, 1, ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
@@ -129,7 +128,7 @@ class FrameReaderTest {
     }
 
     @Test
-    @DisplayName("is refused if it is cut short, wherever that is")
+    @DisplayName("is refused if it is truncated at any point")
     void refusesATruncatedFrame() {
         byte[] wire = Frames.encoded(FrameType.ENTRIES, 1, ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
@@ -140,7 +139,7 @@ class FrameReaderTest {
     }
 
     @Test
-    @DisplayName("is a frame or refused, whatever it is made of")
+    @DisplayName("is either decoded or refused after any mutation")
     void survivesHundredThousandMutations() {
         Random random = new Random(20_261_123);
         int frames = 0;
@@ -157,7 +156,7 @@ class FrameReaderTest {
             } catch (FrameException e) {
                 refused++;
             } catch (IOException e) {
-                throw new AssertionError("memory does not fail", e);
+                throw new AssertionError("an in-memory stream cannot fail", e);
             }
         }
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever a peer sends is a message or malformed: never another exception, and never more memory than announced limits
- * allow. {@code -Dfuzz.messages=5000000} makes it long, {@code -Dfuzz.seed=…} another one.
+ * Any input must be decoded or rejected as malformed, with no other exception and within the memory limits. Use {@code
+ * -Dfuzz.messages=5000000} for a longer run and {@code -Dfuzz.seed=…} for other inputs.
  */
 @Tag("long")
 @DisplayName("Mutated bytes")
@@ -36,13 +36,13 @@ class WireFuzzTest {
 
     private static final List<FrameType> TYPES = List.of(FrameType.values());
 
-    /** The reader's own buffer, the longest frame, and what exceptions and small objects take. */
+    /** The reader's buffer, the largest frame, and an allowance for exceptions and small objects. */
     private static final long MAX_ALLOCATED_BYTES = (64 << 10) + MAX_FRAME_BYTES + (64 << 10);
 
-    /** Some objects for each header, and an exception with its trace. */
+    /** An allowance for a few objects per header and one exception. */
     private static final long MAX_HELLO_BYTES = 64 << 10;
 
-    /** Lengths that are on the edge of something. */
+    /** Boundary values for a run's length. */
     private static final int[] LENGTHS = {
         -1, Integer.MIN_VALUE, Integer.MAX_VALUE, MAX_FRAME_BYTES, MAX_FRAME_BYTES + 1, 8 << 20, 0, 1, 65_536
     };
@@ -69,7 +69,7 @@ class WireFuzzTest {
     private long worstBytes;
 
     @Test
-    @DisplayName("on a stream are frames or malformed, and take no more memory than the longest frame")
+    @DisplayName("on a stream are decoded or refused, within the memory limit")
     void areFramesOrMalformed() {
         while (decoded + malformed < MESSAGES) {
             byte[] wire = mutatedFrames();
@@ -82,7 +82,7 @@ class WireFuzzTest {
     }
 
     @Test
-    @DisplayName("in the headers of a hello are a hello or malformed, and are said to be in words of ours")
+    @DisplayName("in a hello's headers are parsed or refused, with a message that quotes no input")
     void areHellosOrMalformed() {
         while (decoded + malformed < MESSAGES) {
             Map<String, String> headers = mutatedHello();
@@ -159,7 +159,7 @@ class WireFuzzTest {
         }
     }
 
-    /** The checksum is right again, so that what is behind it is reached too. */
+    /** Makes the checksum valid again, so that the mutation reaches the checks that follow it. */
     private static void recomputeChecksum(byte[] frame) {
         CRC32C crc = new CRC32C();
         int end = frame.length - WireFrame.TRAILER_BYTES;
@@ -194,7 +194,7 @@ class WireFuzzTest {
         };
     }
 
-    /** What takes too much is given a second chance: the first time, it may have been classes that were loaded. */
+    /** Measures again if the first run exceeds the limit, because that run may have loaded classes. */
     private void checkAllocation(Runnable work, long limit) {
         long bytes = allocatedBy(work);
         if (bytes > limit) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The values of the wire protocol")
+@DisplayName("The wire protocol")
 class WireValuesTest {
 
     @ParameterizedTest
@@ -23,7 +23,7 @@ class WireValuesTest {
         "[::1]:65535, [::1]:65535",
         "localhost:0, localhost:0"
     })
-    @DisplayName("may be written so")
+    @DisplayName("accepts these spellings of an address")
     void parsesAnAddress(String text, String expected) {
         assertThat(Address.parse(text)).hasToString(expected);
     }
@@ -46,7 +46,7 @@ class WireValuesTest {
                 "http://",
                 "::1:7001"
             })
-    @DisplayName("may not be written so")
+    @DisplayName("refuses malformed addresses")
     void refusesAMalformedAddress(String text) {
         assertThatThrownBy(() -> Address.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -54,7 +54,7 @@ class WireValuesTest {
     }
 
     @Test
-    @DisplayName("Of two ranges of versions the highest common one is chosen")
+    @DisplayName("uses the highest version that both ranges contain")
     void choosesTheHighestCommonVersion() {
         assertThat(new ProtocolRange(1, 3).highestCommon(new ProtocolRange(2, 5))).contains(3);
         assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(1, 1))).contains(1);
@@ -63,7 +63,7 @@ class WireValuesTest {
     }
 
     @Test
-    @DisplayName("A keep-alive is read as it was written, and nothing else is one")
+    @DisplayName("decodes a keep-alive as it was encoded, and refuses other lengths")
     void readsKeepAlives() throws FrameException {
         KeepAlive keepAlive = new KeepAlive(5, List.of(new KeepAlive.Ack(1, 2, 3), new KeepAlive.Ack(-4, 5, 6)));
 
