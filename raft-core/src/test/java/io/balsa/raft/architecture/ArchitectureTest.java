@@ -10,6 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -44,7 +45,9 @@ import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 /** Enforces the import directions between packages and the determinism of the consensus core. */
 @AnalyzeClasses(packages = ArchitectureTest.ROOT, importOptions = ImportOption.DoNotIncludeTests.class)
@@ -132,6 +135,45 @@ final class ArchitectureTest {
                 .mayNotBeAccessedByAnyLayer()
                 .ensureAllClassesAreContainedInArchitectureIgnoring(not(resideInAPackage(runtime + "..")))
                 .check(classes);
+    }
+
+    /** The internal packages share two exported types, which import nothing from this module. */
+    @Test
+    void httpTransportPackagesImportInOneDirection() {
+        assertImports(
+                "raft-transport-http",
+                ROOT + ".transport.http",
+                Map.of(
+                        "wire", Set.of(),
+                        "credential", Set.of(),
+                        "support", Set.of("wire"),
+                        "tls", Set.of("wire", "support", "credential", "CertificateRule"),
+                        "inbound", Set.of("wire", "support", "tls"),
+                        "outbound", Set.of("wire", "support", "tls", "LinkStatus")));
+    }
+
+    /**
+     * Checks the subpackages of another module, from its sources because its classes are built later.
+     *
+     * @param allowed for each subpackage of {@code base}, the subpackages and types of {@code base} that it may import
+     */
+    private static void assertImports(String module, String base, Map<String, Set<String>> allowed) {
+        Pattern below = Pattern.compile(Pattern.quote(base) + "\.(\w+)");
+        List<SourceFile> files = SourceFile.ofModule(SourceFile.reactorRoot(), module, "src/main/java").stream()
+                .filter(file -> file.packageName().startsWith(base + "."))
+                .toList();
+
+        assertThat(files).isNotEmpty();
+        for (SourceFile file : files) {
+            String own = file.packageName().substring(base.length() + 1);
+            assertThat(allowed).containsKey(own);
+            assertThat(below.matcher(file.unit().getImports().toString())
+                            .results()
+                            .map(match -> match.group(1))
+                            .filter(name -> !name.equals(own) && !allowed.get(own).contains(name)))
+                    .as("forbidden imports of %s", file.path())
+                    .isEmpty();
+        }
     }
 
     @ArchTest

@@ -81,7 +81,7 @@ record SourceFile(String module, String path, List<String> lines, CompilationUni
         return unit.getLineMap().getLineNumber(position);
     }
 
-    private static List<SourceFile> ofModule(Path root, String module, String folder) {
+    static List<SourceFile> ofModule(Path root, String module, String folder) {
         Path sources = root.resolve(module).resolve(folder);
         if (!Files.isDirectory(sources)) {
             return List.of();
