@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * TransportConformance.checks().stream().map(check -> dynamicTest(check.name(), () -> check.run(new MyTransports())))
  * }</pre>
  *
- * <p>Authentication, concurrent senders and reports of lost links are not checked.
+ * <p>A transport over reliable connections should also pass the {@link #connectionChecks}. Authentication is not checked.
  */
 public final class TransportConformance {
 
@@ -31,7 +31,7 @@ public final class TransportConformance {
         private final String name;
         private final Consumer<TransportFixture> body;
 
-        private Check(String name, Consumer<TransportFixture> body) {
+        Check(String name, Consumer<TransportFixture> body) {
             this.name = name;
             this.body = body;
         }
@@ -77,13 +77,22 @@ public final class TransportConformance {
 
     private TransportConformance() {}
 
-    /** All checks. */
+    /** The checks that every transport must pass. */
     public static List<Check> checks() {
         return CHECKS;
     }
 
     /**
-     * Runs all checks.
+     * Further checks for a transport over reliable, ordered connections such as TCP. They expect it to deliver each frame exactly
+     * once while connected, to queue 10,000 small frames per lane, and to report a closed peer as unreachable. Some send from
+     * other threads, so they do not suit a simulated network.
+     */
+    public static List<Check> connectionChecks() {
+        return ConnectionChecks.all();
+    }
+
+    /**
+     * Runs all {@link #checks}.
      *
      * @throws AssertionError for the first that fails
      */

@@ -28,6 +28,7 @@ final class TransportFixture implements AutoCloseable {
         final NodeId id;
         final Transport transport;
         final Queue<Received> received = new ConcurrentLinkedQueue<>();
+        final Queue<NodeId> unreachable = new ConcurrentLinkedQueue<>();
         volatile Consumer<Received> onFrame = frame -> {};
 
         private Peer(NodeId id) {
@@ -64,7 +65,9 @@ final class TransportFixture implements AutoCloseable {
         }
 
         @Override
-        public void onUnreachable(NodeId peer) {}
+        public void onUnreachable(NodeId peer) {
+            unreachable.add(peer);
+        }
     }
 
     private final TransportUnderTest subject;

@@ -13,9 +13,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("The transport conformance suite")
@@ -76,16 +78,25 @@ class TransportConformanceTest {
         }
     }
 
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.balsa.raft.testkit.conformance.TransportConformance#connectionChecks")
+    void passesTheConnectionChecksOnTheLocalNetwork(TransportConformance.Check check) {
+        try (LocalNetwork network = new LocalNetwork(1)) {
+            check.run(new Local(network::transport, Duration.ofSeconds(20)));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "delivers-every-lane-and-group",
                 "replies-to-a-non-member",
                 "honours-its-frame-limit",
-                "survives-unusable-addresses"
+                "survives-unusable-addresses",
+"delivers-once-both-ways-in-lane-urgent"
             })
     void failsOnAFaultyTransport(String name) {
-        TransportConformance.Check check = TransportConformance.checks().stream()
+        TransportConformance.Check check = Stream.concat(TransportConformance.checks().stream(), TransportConformance.connectionChecks().stream())
                 .filter(candidate -> candidate.name().equals(name))
                 .findFirst()
                 .orElseThrow();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("The HTTP transport conforms")
 class HttpTransportConformanceTest {
 
-    private record Http(UnaryOperator<HttpTransport.Builder> settings) implements TransportUnderTest {
+    private record Http(String scheme, UnaryOperator<HttpTransport.Builder> settings) implements TransportUnderTest {
 
         @Override
         public Transport create(NodeId node) {
@@ -27,14 +27,20 @@ class HttpTransportConformanceTest {
 
         @Override
         public String addressOf(NodeId node, Transport transport) {
-            return ((HttpTransport) transport).address();
+            return scheme + ((HttpTransport) transport).address();
         }
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.balsa.raft.testkit.conformance.TransportConformance#checks")
     void withDefaults(TransportConformance.Check check) {
-        check.run(new Http(settings -> settings));
+        check.run(new Http("", settings -> settings));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.balsa.raft.testkit.conformance.TransportConformance#connectionChecks")
+    void asAConnection(TransportConformance.Check check) {
+        check.run(new Http("http://", settings -> settings));
     }
 
     @Tag("long")
@@ -44,6 +50,6 @@ class HttpTransportConformanceTest {
         Tls tls = Tls.sharedSecret(Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2)));
 
         check.run(
-                new Http(settings -> settings.tls(tls).maxFrameBytes(256 << 10).maxQueueBytes(Lane.ENTRIES, 64 << 10)));
+                new Http("", settings -> settings.tls(tls).maxFrameBytes(256 << 10).maxQueueBytes(Lane.ENTRIES, 64 << 10)));
     }
 }
