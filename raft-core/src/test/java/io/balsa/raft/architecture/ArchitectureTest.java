@@ -158,7 +158,7 @@ final class ArchitectureTest {
      * @param allowed for each subpackage of {@code base}, the subpackages and types of {@code base} that it may import
      */
     private static void assertImports(String module, String base, Map<String, Set<String>> allowed) {
-        Pattern below = Pattern.compile(Pattern.quote(base) + "\.(\w+)");
+        Pattern below = Pattern.compile(Pattern.quote(base) + "[.]([A-Za-z]+)");
         List<SourceFile> files = SourceFile.ofModule(SourceFile.reactorRoot(), module, "src/main/java").stream()
                 .filter(file -> file.packageName().startsWith(base + "."))
                 .toList();
