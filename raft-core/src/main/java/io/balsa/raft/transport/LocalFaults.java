@@ -73,8 +73,6 @@ final class LocalFaults {
     }
 
     long drawDelayNanos() {
-        return maxDelayNanos == minDelayNanos
-                ? minDelayNanos
-                : random.nextLong(minDelayNanos, maxDelayNanos + 1);
+        return maxDelayNanos == minDelayNanos ? minDelayNanos : random.nextLong(minDelayNanos, maxDelayNanos + 1);
     }
 }

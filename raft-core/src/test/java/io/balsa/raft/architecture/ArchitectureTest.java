@@ -170,7 +170,8 @@ final class ArchitectureTest {
             assertThat(below.matcher(file.unit().getImports().toString())
                             .results()
                             .map(match -> match.group(1))
-                            .filter(name -> !name.equals(own) && !allowed.get(own).contains(name)))
+                            .filter(name ->
+                                    !name.equals(own) && !allowed.get(own).contains(name)))
                     .as("forbidden imports of %s", file.path())
                     .isEmpty();
         }

@@ -79,7 +79,8 @@ final class ConnectionChecks {
         one.transport.flush();
         fixture.await("the last frame is lost", () -> numbers().contains(BURST - 1));
         // A newer heartbeat may replace a queued one.
-        Expect.equal(numbers(), lane == Lane.HEARTBEAT ? numbers().stream().sorted().toList() : range(0, BURST), "frames");
+        Expect.equal(
+                numbers(), lane == Lane.HEARTBEAT ? numbers().stream().sorted().toList() : range(0, BURST), "frames");
     }
 
     private void carriesALargeFrame(Lane lane) {
@@ -88,14 +89,17 @@ final class ConnectionChecks {
         ByteBuffer large = ByteBuffer.wrap(bytes);
         int cut = bytes.length / 4 + 1;
         Frame small = numbered(lane, 5);
-        one.transport.send(two.id, new Frame(1, lane, List.of(large.slice(0, cut), large.slice(cut, bytes.length - cut))));
+        one.transport.send(
+                two.id, new Frame(1, lane, List.of(large.slice(0, cut), large.slice(cut, bytes.length - cut))));
         one.send(two, small);
-        expectExactly(two, List.of(new Received(one.id, 1, large), new Received(one.id, small.group(), small.joined())));
+        expectExactly(
+                two, List.of(new Received(one.id, 1, large), new Received(one.id, small.group(), small.joined())));
     }
 
     private void allowsConcurrentSenders() {
         int half = BURST / 2;
-        CompletableFuture.allOf(startSending(Lane.URGENT, 0, half), startSending(Lane.ENTRIES, half, BURST)).join();
+        CompletableFuture.allOf(startSending(Lane.URGENT, 0, half), startSending(Lane.ENTRIES, half, BURST))
+                .join();
         fixture.await("frames are lost", () -> two.received.size() >= BURST);
         Expect.equal(numbers().stream().filter(number -> number < half).toList(), range(0, half), "urgent frames");
         Expect.equal(numbers().stream().filter(number -> number >= half).toList(), range(half, BURST), "entries");
@@ -153,7 +157,9 @@ final class ConnectionChecks {
 
     /** The numbers of the frames that node 2 has received. */
     private List<Integer> numbers() {
-        return two.received.stream().map(frame -> frame.payload().duplicate().getInt()).toList();
+        return two.received.stream()
+                .map(frame -> frame.payload().duplicate().getInt())
+                .toList();
     }
 
     private static List<Integer> range(int from, int to) {
@@ -161,6 +167,9 @@ final class ConnectionChecks {
     }
 
     private static Frame numbered(Lane lane, int number) {
-        return new Frame(TransportFixture.GROUP, lane, List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, number)));
+        return new Frame(
+                TransportFixture.GROUP,
+                lane,
+                List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, number)));
     }
 }

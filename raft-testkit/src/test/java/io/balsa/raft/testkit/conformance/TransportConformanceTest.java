@@ -93,10 +93,11 @@ class TransportConformanceTest {
                 "replies-to-a-non-member",
                 "honours-its-frame-limit",
                 "survives-unusable-addresses",
-"delivers-once-both-ways-in-lane-urgent"
+                "delivers-once-both-ways-in-lane-urgent"
             })
     void failsOnAFaultyTransport(String name) {
-        TransportConformance.Check check = Stream.concat(TransportConformance.checks().stream(), TransportConformance.connectionChecks().stream())
+        TransportConformance.Check check = Stream.concat(
+                        TransportConformance.checks().stream(), TransportConformance.connectionChecks().stream())
                 .filter(candidate -> candidate.name().equals(name))
                 .findFirst()
                 .orElseThrow();

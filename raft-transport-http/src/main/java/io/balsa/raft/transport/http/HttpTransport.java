@@ -100,7 +100,8 @@ public final class HttpTransport implements Transport {
         } catch (IllegalArgumentException e) {
             throw new TransportException("Cannot listen: " + e.getMessage(), e);
         }
-        StandaloneServer listening = StandaloneServer.bind(wanted, tls(), options.security().plainAllowed());
+        StandaloneServer listening =
+                StandaloneServer.bind(wanted, tls(), options.security().plainAllowed());
         server = listening;
         bound = listening.address();
     }

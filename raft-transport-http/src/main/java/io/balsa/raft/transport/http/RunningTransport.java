@@ -146,7 +146,8 @@ final class RunningTransport {
                 });
             }
         };
-        timer.scheduleWithFixedDelay(check, 0, options.security().checkInterval().toNanos(), TimeUnit.NANOSECONDS);
+        timer.scheduleWithFixedDelay(
+                check, 0, options.security().checkInterval().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void checkCertificates(CertificateMonitor monitor) {

@@ -191,7 +191,9 @@ class CertificateRenewalTest {
             presented.put(node, certificate);
             return true;
         });
-        return Server.start(id, settings -> settings.tls(tls)
+        return Server.start(
+                id,
+                settings -> settings.tls(tls)
                         .silenceTimeout(Duration.ofSeconds(1))
                         .certificateCheckInterval(Duration.ofMillis(20)));
     }

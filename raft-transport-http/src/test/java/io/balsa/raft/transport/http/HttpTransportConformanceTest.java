@@ -49,7 +49,7 @@ class HttpTransportConformanceTest {
     void withTlsAndSmallLimits(TransportConformance.Check check, @TempDir Path directory) throws IOException {
         Tls tls = Tls.sharedSecret(Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2)));
 
-        check.run(
-                new Http("", settings -> settings.tls(tls).maxFrameBytes(256 << 10).maxQueueBytes(Lane.ENTRIES, 64 << 10)));
+        check.run(new Http(
+                "", settings -> settings.tls(tls).maxFrameBytes(256 << 10).maxQueueBytes(Lane.ENTRIES, 64 << 10)));
     }
 }

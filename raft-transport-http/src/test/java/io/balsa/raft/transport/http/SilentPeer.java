@@ -25,8 +25,8 @@ public final class SilentPeer implements AutoCloseable {
 
     /** Accepts hellos as this node until a stream opens, and never reads the stream. */
     public static SilentPeer afterHello(long node) throws IOException {
-        return new SilentPeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE + ": 1\r\n"
-                + Hello.SESSION + ": 77\r\n\r\n");
+        return new SilentPeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE
+                + ": 1\r\n" + Hello.SESSION + ": 77\r\n\r\n");
     }
 
     private SilentPeer(String helloResponse) throws IOException {

@@ -25,8 +25,6 @@ import java.util.function.BooleanSupplier;
  */
 final class InboundStream {
 
-    
-
     /** When the last keep-alive was sent, by the peer's clock, and received, by this node's. */
     private record Echo(long sentNanos, long receivedNanos) {}
 
@@ -101,7 +99,8 @@ final class InboundStream {
     }
 
     /** Delivers this frame and all buffered ones under one lock; locking for each would double the cost. */
-    private void deliver(WireFrame first, FrameReader frames, StreamListener listener, Receiver receiver) throws IOException {
+    private void deliver(WireFrame first, FrameReader frames, StreamListener listener, Receiver receiver)
+            throws IOException {
         int count = 0;
         delivering.lock();
         try {

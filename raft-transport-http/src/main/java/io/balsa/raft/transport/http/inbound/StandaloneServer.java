@@ -59,7 +59,8 @@ public final class StandaloneServer {
                 discard(server, e);
                 throw e;
             }
-            return new StandaloneServer(server, wanted.withPort(server.getAddress().getPort()));
+            return new StandaloneServer(
+                    server, wanted.withPort(server.getAddress().getPort()));
         } catch (IOException e) {
             throw new TransportException("Cannot listen at " + wanted + ": " + reasonOf(e), e);
         }

@@ -16,8 +16,6 @@ import java.util.Optional;
  */
 public final class StreamHandler {
 
-    
-
     private static final String SESSION_QUERY = "session=";
 
     private final RefusalLog refusals;

@@ -192,6 +192,8 @@ public final class Dialer {
                     ? DialFailure.NOT_ACCEPTED
                     : "the peer closed the connection without a response; it may require TLS";
         }
-        return description.equals(DialFailure.TIMED_OUT) && tls.isPresent() ? description + ", or has no TLS" : description;
+        return description.equals(DialFailure.TIMED_OUT) && tls.isPresent()
+                ? description + ", or has no TLS"
+                : description;
     }
 }

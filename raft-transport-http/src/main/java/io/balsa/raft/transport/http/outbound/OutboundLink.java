@@ -402,7 +402,14 @@ public final class OutboundLink {
 
     private void warn(String what, String reason) {
         if (services.logged().hasChanged(subject(), reason)) {
-            LOG.warn("{}: {} {} at {} ({} stream): {}", services.self().node(), what, peer, address, kind.label(), reason);
+            LOG.warn(
+                    "{}: {} {} at {} ({} stream): {}",
+                    services.self().node(),
+                    what,
+                    peer,
+                    address,
+                    kind.label(),
+                    reason);
         }
     }
 

@@ -64,7 +64,8 @@ public final class PeerLinks implements StreamListener {
     private Optional<String> usableAddressOf(Member peer) {
         try {
             return Optional.of(
-                    Address.ofPeer(peer.address(), services.options().security().tls()).toString());
+                    Address.ofPeer(peer.address(), services.options().security().tls())
+                            .toString());
         } catch (IllegalArgumentException e) {
             LOG.warn("{}: cannot send to {}: {}", self, peer.id(), e.getMessage());
             return addresses.addressOf(peer.id());
@@ -100,7 +101,9 @@ public final class PeerLinks implements StreamListener {
         Optional<Address> before = services.addressOf(peer);
         try {
             addresses.learn(
-                    peer, Address.ofPeer(advertised, services.options().security().tls()).toString());
+                    peer,
+                    Address.ofPeer(advertised, services.options().security().tls())
+                            .toString());
         } catch (IllegalArgumentException e) {
             LOG.debug("{}: ignoring the invalid address of {}: {}", self, peer, CertificateText.printable(advertised));
             return;
@@ -160,9 +163,9 @@ public final class PeerLinks implements StreamListener {
     /** On the timer thread: sends keep-alives and checks for silence. */
     public void tick() {
         links.forEach((peer, link) -> {
-ByteBuffer keepAlive = services.keepAliveFor(peer);
-link.forEachStream(stream -> stream.tick(keepAlive));
-});
+            ByteBuffer keepAlive = services.keepAliveFor(peer);
+            link.forEachStream(stream -> stream.tick(keepAlive));
+        });
     }
 
     public void forEachStream(Consumer<OutboundLink> action) {

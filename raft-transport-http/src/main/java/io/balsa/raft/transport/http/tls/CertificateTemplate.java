@@ -20,7 +20,8 @@ import java.time.format.DateTimeFormatter;
  *
  * @param serial positive, at most 20 bytes
  */
-public record CertificateTemplate(BigInteger serial, String subject, Instant notBefore, Instant notAfter, PublicKey key) {
+public record CertificateTemplate(
+        BigInteger serial, String subject, Instant notBefore, Instant notAfter, PublicKey key) {
 
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;

@@ -27,7 +27,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param chain the certificates to present: the one for the key, then the intermediates
  * @param path the node's certificate and its issuers, including the root CA if that is known
  */
-record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier authorities) {
+record Credentials(
+        PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier authorities) {
 
     /**
      * Finds the certificate for the key, and orders the chain from it upwards.

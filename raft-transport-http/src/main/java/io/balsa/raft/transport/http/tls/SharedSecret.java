@@ -51,7 +51,8 @@ public record SharedSecret(Path file) implements CredentialSource {
             X509Certificate certificate = new CertificateTemplate(
                             proof(secrets.get(0), pair.getPublic()), name, Instant.EPOCH, NEVER, pair.getPublic())
                     .signedBy(name, pair.getPrivate());
-            return new Credentials(pair.getPrivate(), List.of(certificate), List.of(certificate), new SecretVerifier(secrets));
+            return new Credentials(
+                    pair.getPrivate(), List.of(certificate), List.of(certificate), new SecretVerifier(secrets));
         } catch (GeneralSecurityException e) {
             throw new IOException("this JDK cannot generate keys for a shared secret: " + e.getMessage(), e);
         }

@@ -49,7 +49,8 @@ public final class TlsLayer {
     private byte[] loadedDigest = {};
 
     /** Loads the credentials. An exception has a message for operators. */
-    public TlsLayer(Optional<CredentialSource> source, Optional<SSLContext> applicationContext, CertificateRule rule) throws IOException {
+    public TlsLayer(Optional<CredentialSource> source, Optional<SSLContext> applicationContext, CertificateRule rule)
+            throws IOException {
         this.source = source;
         this.applicationContext = applicationContext;
         this.rule = rule;
@@ -234,7 +235,9 @@ public final class TlsLayer {
     private Optional<String> serverRefusalReason(X509Certificate certificate, SSLEngine engine) {
         NodeIdentity identity = self;
         NodeId expected = dialled.get(keyOf(engine.getPeerHost(), engine.getPeerPort()));
-        return identity == null || expected == null ? Optional.empty() : refusalReason(certificate, identity.cluster(), expected);
+        return identity == null || expected == null
+                ? Optional.empty()
+                : refusalReason(certificate, identity.cluster(), expected);
     }
 
     private Optional<String> refusalReason(X509Certificate certificate, String cluster, NodeId node) {

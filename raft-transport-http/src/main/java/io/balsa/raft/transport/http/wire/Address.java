@@ -36,9 +36,7 @@ public record Address(String host, int port) {
             Address address = of(written);
             var unused = Endpoint.parse(address.toString()).toUri();
             // A TLS server name has no trailing dot (RFC 6066, section 3), and the JDK's client does not remove it.
-            return tls
-                    ? new Address(address.host.replaceFirst("\\.$", ""), address.port)
-                    : address;
+            return tls ? new Address(address.host.replaceFirst("\\.$", ""), address.port) : address;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("'" + text + "' cannot be used: " + e.getMessage(), e);
         }

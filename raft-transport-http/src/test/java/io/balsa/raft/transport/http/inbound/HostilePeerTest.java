@@ -37,7 +37,8 @@ class HostilePeerTest {
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     private final LogCapture log = new LogCapture();
-    private final Server one = Server.start(1, settings -> settings.silenceTimeout(SILENCE).connectTimeout(Duration.ofSeconds(2)));
+    private final Server one =
+            Server.start(1, settings -> settings.silenceTimeout(SILENCE).connectTimeout(Duration.ofSeconds(2)));
     private final Server two = Server.start(2, settings -> settings.silenceTimeout(SILENCE));
 
     @BeforeEach
@@ -178,6 +179,4 @@ class HostilePeerTest {
 
         assertThat(one.recorder.frames()).noneMatch(frame -> frame.from().equals(NodeId.of(9)));
     }
-
-    
 }

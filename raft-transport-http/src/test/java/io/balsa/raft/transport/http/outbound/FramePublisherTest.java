@@ -72,17 +72,18 @@ class FramePublisherTest {
 
     private FramePublisher publisher(boolean encrypted) {
         SendBuffers buffers = new SendBuffers(encrypted);
-        return new FramePublisher(queue, buffers, new LinkCounters(), executorTasks::add, new FramePublisher.Listener() {
-            @Override
-            public void onOpen() {
-                events.add("open");
-            }
+        return new FramePublisher(
+                queue, buffers, new LinkCounters(), executorTasks::add, new FramePublisher.Listener() {
+                    @Override
+                    public void onOpen() {
+                        events.add("open");
+                    }
 
-            @Override
-            public void onClosed() {
-                events.add("closed");
-            }
-        });
+                    @Override
+                    public void onClosed() {
+                        events.add("closed");
+                    }
+                });
     }
 
     @BeforeEach

@@ -104,8 +104,7 @@ class LinkTest {
     @DisplayName("never blocks the sender if the peer hangs from the start, and reports the peer as unreachable")
     void doesNotBlockIfThePeerHangs() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart();
-                Server impatient =
-                        Server.start(3, settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
+                Server impatient = Server.start(3, settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
             impatient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
 
@@ -141,7 +140,8 @@ class LinkTest {
     @DisplayName("counts the frames that overflow any lane")
     void countsQueueOverflows() throws IOException {
         try (SilentPeer silent = SilentPeer.fromTheStart();
-                Server small = Server.start(3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
+                Server small = Server.start(
+                        3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
             small.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             int fits = 1024 - WireFrame.OVERHEAD_BYTES;
 
@@ -228,7 +228,8 @@ class LinkTest {
     void reportsItsStatus() throws IOException {
         try (Server two = Server.start(2);
                 SilentPeer silent = SilentPeer.fromTheStart();
-                Server slow = Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
+                Server slow =
+                        Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
             Server.connect(one, two);
             awaitDelivery(one, two, 1);
 
@@ -252,7 +253,9 @@ class LinkTest {
     void boundsItsMemory() throws IOException {
         int bound = 4 << 20;
         try (SilentPeer silent = SilentPeer.afterHello(2);
-                Server patient = Server.start(3, settings ->
+                Server patient = Server.start(
+                        3,
+                        settings ->
                                 settings.maxQueueBytes(Lane.ENTRIES, bound).silenceTimeout(Duration.ofMinutes(1)))) {
             patient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             await().until(() -> silent.streams() == 1);
@@ -286,6 +289,4 @@ class LinkTest {
                     .hasSize(1);
         }
     }
-
-    
 }

@@ -16,8 +16,8 @@ class RenewingCredentialsTest {
         TestAuthority authority = new TestAuthority("authority", directory);
         TestAuthority.Issued old = authority.issue(1);
         TestAuthority.Issued renewed = authority.issue(1);
-        RenewingCredentials credentials =
-                new RenewingCredentials(new PemCredentials(old.certificateFile(), old.keyFile(), authority.file()), Duration.ZERO);
+        RenewingCredentials credentials = new RenewingCredentials(
+                new PemCredentials(old.certificateFile(), old.keyFile(), authority.file()), Duration.ZERO);
 
         Files.write(old.certificateFile(), Files.readAllBytes(renewed.certificateFile()));
         assertThat(credentials.get().chain()).containsExactly(old.certificate());

@@ -217,6 +217,4 @@ class TlsTest {
             return settings;
         });
     }
-
-    
 }

@@ -56,10 +56,14 @@ class WireValuesTest {
     @Test
     @DisplayName("uses the highest version that both ranges contain")
     void choosesTheHighestCommonVersion() {
-        assertThat(new ProtocolRange(1, 3).highestCommon(new ProtocolRange(2, 5))).contains(3);
-        assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(1, 1))).contains(1);
-        assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(2, 3))).isEmpty();
-        assertThat(new ProtocolRange(4, 5).highestCommon(new ProtocolRange(2, 3))).isEmpty();
+        assertThat(new ProtocolRange(1, 3).highestCommon(new ProtocolRange(2, 5)))
+                .contains(3);
+        assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(1, 1)))
+                .contains(1);
+        assertThat(new ProtocolRange(1, 1).highestCommon(new ProtocolRange(2, 3)))
+                .isEmpty();
+        assertThat(new ProtocolRange(4, 5).highestCommon(new ProtocolRange(2, 3)))
+                .isEmpty();
     }
 
     @Test
