@@ -161,8 +161,8 @@ public final class TlsLayer {
             return applicationContext.get();
         }
         return contextOf(
-                new RenewingKeyManager(this::current),
-                new RenewingTrustManager(
+                new RenewingKeys(this::current),
+                new RenewingTrust(
                         this::current, this::serverRefusalReason, (client, reason) -> refusals.accept(client, reason)));
     }
 
@@ -170,8 +170,8 @@ public final class TlsLayer {
     public static SSLContext renewingContext(CredentialSource source) throws IOException {
         RenewingCredentials credentials = new RenewingCredentials(source, Duration.ofSeconds(10));
         return contextOf(
-                new RenewingKeyManager(credentials),
-                new RenewingTrustManager(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
+                new RenewingKeys(credentials),
+                new RenewingTrust(credentials, (certificate, engine) -> Optional.empty(), (peer, reason) -> {}));
     }
 
     private static SSLContext contextOf(KeyManager key, TrustManager authorities) {

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * A key manager that always presents the current certificate, even to a peer that does not trust its CA, so that the
  * peer can log why it rejects it. The JDK's key manager would present none.
  */
-final class RenewingKeyManager extends X509ExtendedKeyManager {
+final class RenewingKeys extends X509ExtendedKeyManager {
 
     private static final String ALIAS = "ours";
 
     private final Supplier<Credentials> credentials;
 
-    RenewingKeyManager(Supplier<Credentials> credentials) {
+    RenewingKeys(Supplier<Credentials> credentials) {
         this.credentials = credentials;
     }
 

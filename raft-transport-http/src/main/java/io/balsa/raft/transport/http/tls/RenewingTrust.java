@@ -15,7 +15,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * A trust manager that uses the current credentials and explains each rejection. A server's rejection is explained in
  * the exception. A client's is also reported to a listener, because the JDK's server does not expose failed handshakes.
  */
-final class RenewingTrustManager extends X509ExtendedTrustManager {
+final class RenewingTrust extends X509ExtendedTrustManager {
 
     private final Supplier<Credentials> credentials;
     private final BiFunction<X509Certificate, SSLEngine, Optional<String>> serverCheck;
@@ -27,7 +27,7 @@ final class RenewingTrustManager extends X509ExtendedTrustManager {
      * @param serverCheck returns the reason to refuse a dialled server even though its certificate is trusted
      * @param refusals receives each rejected client and the reason
      */
-    RenewingTrustManager(
+    RenewingTrust(
             Supplier<Credentials> credentials,
             BiFunction<X509Certificate, SSLEngine, Optional<String>> serverCheck,
             BiConsumer<String, String> refusals) {
