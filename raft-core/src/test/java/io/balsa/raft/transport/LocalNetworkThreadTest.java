@@ -42,7 +42,7 @@ class LocalNetworkThreadTest {
     @DisplayName("is a named daemon")
     void isADaemonWithAName() {
         server(1);
-        server(2).send(1, "who calls?");
+        server(2).send(1, "ping");
 
         assertThat(thread.join().getName()).isEqualTo("raft-local-network");
         assertThat(thread.join().isDaemon()).isTrue();
@@ -52,7 +52,7 @@ class LocalNetworkThreadTest {
     @DisplayName("ends when the network closes")
     void endsWithTheNetwork() {
         server(1);
-        server(2).send(1, "who calls?");
+        server(2).send(1, "ping");
         thread.join();
 
         network.close();
@@ -65,7 +65,7 @@ class LocalNetworkThreadTest {
     void endsWithTheLastTransport() {
         LocalServerProbe one = server(1);
         LocalServerProbe two = server(2);
-        two.send(1, "who calls?");
+        two.send(1, "ping");
         thread.join();
 
         one.transport.close();

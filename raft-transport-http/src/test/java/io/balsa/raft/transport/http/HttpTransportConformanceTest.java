@@ -39,7 +39,7 @@ class HttpTransportConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.balsa.raft.testkit.conformance.TransportConformance#connectionChecks")
-    void asAConnection(TransportConformance.Check check) {
+    void passesTheConnectionChecks(TransportConformance.Check check) {
         check.run(new Http("http://", settings -> settings));
     }
 

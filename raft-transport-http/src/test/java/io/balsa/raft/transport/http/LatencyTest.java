@@ -70,7 +70,7 @@ class LatencyTest {
 
     @Test
     @DisplayName("of a hello waits for no delayed acknowledgement")
-    void ofAHelloIsShort() throws IOException {
+    void isShortForAHello() throws IOException {
         long[] nanos = new long[200];
         try (RawPeer peer = new RawPeer(echo.port())) {
             for (int i = 0; i < nanos.length; i++) {

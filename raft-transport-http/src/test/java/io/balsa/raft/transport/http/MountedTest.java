@@ -101,7 +101,7 @@ class MountedTest {
 
     @Test
     @DisplayName("rejects peers if it has TLS but the server does not")
-    void keepsItsTls() throws Exception {
+    void rejectsPeersWithoutTls() throws Exception {
         Path secret = directory.resolve("secret");
         Files.writeString(secret, "0123456789abcdef0123456789abcdef");
         assertRefused(
@@ -112,7 +112,7 @@ class MountedTest {
 
     @Test
     @DisplayName("rejects peers if the server has no executor, because one stream would block it")
-    void needsThreads() throws Exception {
+    void needsAnExecutor() throws Exception {
         assertRefused(
                 HttpTransport.builder().mounted().build(),
                 null,

@@ -95,7 +95,7 @@ class PeerAddressTest {
     }
 
     @Test
-    void thatWasLearnedIsGivenUpWhenTheMemberReturnsToItsOwn() {
+    void revertsToTheListedAddressWhenTheMemberReturns() {
         String listed = Server.closedAddress();
         one.setPeers(Member.of(2, listed));
         try (Server copy = Server.start(2)) {
@@ -113,7 +113,7 @@ class PeerAddressTest {
 
     @Test
     @Tag("long")
-    void ofANonMemberIsDialledOnlyWhileThereIsSomethingToSend() {
+    void isDialledOnlyOnDemandForANonMember() {
         try (Server two = Server.start(2)) {
             introduce(two, one);
             awaitDelivery(one, two, 1);

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** The open inbound streams: at most one of each kind from each peer. Thread-safe. */
 public final class InboundStreams {
 
-    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // by keyOf
+    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // by peer and stream kind
     private final long silenceNanos;
     private volatile boolean closed;
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the threads on which the JDK's HTTP client and server do their I/O. Each has one, never restarts it, and offers no
- * way to ask whether it is alive. A thread inherits the group of its creator, so they are created from a group of our own.
+ * way to ask whether it is alive. A thread inherits the group of its creator, so they are created from a dedicated group.
  *
  * <p>Thread-safe.
  */

@@ -35,7 +35,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("once, after it closes the stream and refuses a new connection")
-    void endedAndRefused() {
+    void isReportedOnceAfterARefusal() {
         Server two = Server.start(2);
         Server.connect(one, two);
         await().until(() -> one.link().connected());
@@ -49,7 +49,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("again after it has restarted and stopped again")
-    void goneAgain() {
+    void isReportedAgainAfterARestart() {
         Server two = Server.start(2);
         Server.connect(one, two);
         await().until(() -> one.link().connected());
@@ -67,7 +67,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("only after its last frame is delivered, which would otherwise make it look alive")
-    void afterItsLastFrame() {
+    void isReportedAfterItsLastFrame() {
         Server two = Server.start(2);
         Server.connect(one, two);
         await().until(() -> one.link().connected() && two.link().connected());
@@ -86,7 +86,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("if it had connected to this node, even though this node never reached it")
-    void neverReached() {
+    void isReportedAfterOnlyAnInboundStream() {
         Server two = Server.start(2);
         one.setPeers(Member.of(2, Server.closedAddress()));
         two.setPeers(one.member());
@@ -101,7 +101,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("only if a stream to or from it has existed")
-    void neverConnected() {
+    void isNotReportedIfNeverConnected() {
         one.setPeers(Member.of(2, Server.closedAddress()));
 
         awaitMoreFailures();
@@ -112,7 +112,7 @@ class GonePeerTest {
     @Tag("long")
     @Test
     @DisplayName("only if its address no longer accepts connections")
-    void stillListens() throws IOException {
+    void isNotReportedWhileItListens() throws IOException {
         try (SilentPeer two = SilentPeer.afterHello(2)) {
             one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));
             await().until(() -> two.streams() == 1);
@@ -126,7 +126,7 @@ class GonePeerTest {
 
     @Test
     @DisplayName("only if it was not silent first, because a network partition may also refuse connections")
-    void silentBefore() throws IOException {
+    void isNotReportedAfterSilence() throws IOException {
         SilentPeer two = SilentPeer.afterHello(2);
         one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));
         await().until(() -> two.streams() == 1);

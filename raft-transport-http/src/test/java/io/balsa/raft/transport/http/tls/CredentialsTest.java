@@ -125,7 +125,7 @@ class CredentialsTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     @DisplayName("may have a byte order mark, CRLF and indentation")
-    void mayComeFromWindows(String charset) throws IOException {
+    void mayHaveWindowsEncodings(String charset) throws IOException {
         for (Path file : List.of(issued.certificateFile(), issued.keyFile(), authority.file())) {
             Files.writeString(
                     file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n  "), Charset.forName(charset));

@@ -53,7 +53,7 @@ class SecretFileTest {
     }
 
     @Test
-    void withAByteOrderMarkStillMatchesTheFirstRelease() throws IOException {
+    void keepsAByteOrderMarkForTheFirstRelease() throws IOException {
         assertThat(read(MARK + SECRET)).containsExactly(MARK + SECRET, SECRET);
     }
 
@@ -73,7 +73,7 @@ class SecretFileTest {
     }
 
     @Test
-    void whoseOnlyLineBeginsWithAHashWorksWithAWarning() throws IOException {
+    void usesALoneCommentLineWithAWarning() throws IOException {
         try (LogCapture log = new LogCapture()) {
             assertThat(read("#" + SECRET + "\n\n")).startsWith("#" + SECRET);
 
