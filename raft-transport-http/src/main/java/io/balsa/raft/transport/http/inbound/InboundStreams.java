@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 /** The open inbound streams: at most one of each kind from each peer. Thread-safe. */
 public final class InboundStreams {
 
-    private final Map<String, InboundStream> current = new ConcurrentHashMap<>(); // by peer and stream kind
+    // Keyed by peer and stream kind, as a string: the JVM is slow to link a record's hashCode on first use.
+    private final Map<String, InboundStream> current = new ConcurrentHashMap<>();
     private final long silenceNanos;
     private volatile boolean closed;
 
