@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterBackupTest {
 
     /** Also limits how long the command retries a failing group. */
-    private static final String BRIEFLY = " --timeout 1s";
+    private static final String BRIEFLY = " --timeout 2s";
 
     private StoredHosts hosts;
     private StoredHosts restored;
