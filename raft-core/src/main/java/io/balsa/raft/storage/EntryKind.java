@@ -23,9 +23,9 @@ public enum EntryKind {
     }
 
     /**
-     * The kind with this number.
+     * The kind with this code.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the code is unknown
      */
     public static EntryKind ofCode(int code) {
         return switch (code) {

@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
  */
 public final class EntryRun {
 
-    /** Bytes of a run before its table. */
+    /** The size of the header, which precedes the table of payload ends. */
     public static final int HEADER_BYTES = 28;
 
     /** The most entries a run can have. */
@@ -110,7 +110,7 @@ public final class EntryRun {
         if (run.getInt(0) != crcOf(run)) {
             throw new IllegalArgumentException("checksum mismatch in a run of entries");
         }
-        // The checksum is right, so whoever wrote it meant it; still nothing is believed that could lead out of bounds.
+        // A valid checksum does not rule out a faulty sender, so check every offset before it is used.
         EntryRun decoded = new EntryRun(run);
         decoded.checkShape();
         return decoded;
@@ -166,7 +166,7 @@ public final class EntryRun {
         return kind;
     }
 
-    /** How many entries, 1 or more. */
+    /** The number of entries, 1 or more. */
     public int count() {
         return count;
     }
@@ -176,7 +176,7 @@ public final class EntryRun {
         return new LogPosition(lastIndex(), term);
     }
 
-    /** Bytes of the encoding. */
+    /** The size of the encoding in bytes. */
     public int sizeBytes() {
         return encoded.limit();
     }
@@ -186,7 +186,7 @@ public final class EntryRun {
         return encoded.getInt(0);
     }
 
-    /** The encoding, as a read-only view of its own, from position 0 to the limit. */
+    /** A new read-only view of the whole encoding. */
     public ByteBuffer encoded() {
         ByteBuffer view = encoded.asReadOnlyBuffer();
         view.clear();
@@ -243,7 +243,10 @@ public final class EntryRun {
         return entries;
     }
 
-    /** The entries {@code from} through {@code to}, inclusive: this run if that is all of them, else a new one. */
+    /**
+     * The entries {@code from} through {@code to}, inclusive. Returns this run, without copying, if the range covers
+     * it.
+     */
     public EntryRun slice(long from, long to) {
         if (from == firstIndex && to == lastIndex()) {
             return this;

@@ -26,7 +26,7 @@ public final class FileManifest {
     /** The unit in which files are verified. */
     public static final int BLOCK_BYTES = 256 * 1024;
 
-    /** How much of a stream {@link #isFileSet} and {@link #encodedBytes} need. */
+    /** The number of leading bytes of a stream that {@link #isFileSet} and {@link #encodedBytes} need. */
     public static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
 
     private static final long MAGIC = 0x424C5346_53455431L; // "BLSFSET1"
@@ -95,7 +95,7 @@ public final class FileManifest {
     /**
      * The size of the manifest that begins with these bytes.
      *
-     * @throws IOException if no manifest begins so
+     * @throws IOException if they are not the start of a manifest
      */
     public static int encodedBytes(byte[] prefix) throws IOException {
         int size = isFileSet(prefix) ? ByteBuffer.wrap(prefix).getInt(Long.BYTES) : 0;
@@ -252,7 +252,7 @@ public final class FileManifest {
         private final IntStream.Builder checksums = IntStream.builder();
         private long length;
 
-        /** Begins with no bytes. */
+        /** Creates a hasher for an empty file. */
         public Hasher() {
             try {
                 digest = MessageDigest.getInstance("SHA-256");

@@ -7,7 +7,7 @@ import java.util.Optional;
  * A server's persistent term and vote (figure 3.1). They become durable atomically.
  *
  * @param currentTerm 0 before the first term
- * @param votedFor for whom this server voted in {@code currentTerm}, if it did
+ * @param votedFor the candidate that received this server's vote in {@code currentTerm}, if any
  */
 public record HardState(long currentTerm, Optional<NodeId> votedFor) {
 

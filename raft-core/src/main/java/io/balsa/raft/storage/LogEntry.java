@@ -13,7 +13,7 @@ public final class LogEntry {
     private final EntryKind kind;
     private final byte[] data;
 
-    /** An entry that owns {@code data} from now on. */
+    /** Creates an entry, which takes ownership of {@code data} without copying it. */
     public LogEntry(LogPosition position, EntryKind kind, byte[] data) {
         this.position = Objects.requireNonNull(position, "position");
         this.kind = Objects.requireNonNull(kind, "kind");
@@ -35,12 +35,12 @@ public final class LogEntry {
         return position.term();
     }
 
-    /** What the entry is for. */
+    /** The type of the entry. */
     public EntryKind kind() {
         return kind;
     }
 
-    /** The payload; not to be changed. */
+    /** The payload. The caller must not modify it. */
     public byte[] data() {
         return data;
     }

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The log of a {@link MemoryStorage}: runs by the index of their first entry, without gap or overlap. */
+/** The log of a {@link MemoryStorage}: contiguous runs, keyed by the index of their first entry. */
 final class MemoryLog {
 
     private final NavigableMap<Long, EntryRun> runs = new TreeMap<>();
     private LogPosition base = LogPosition.ZERO;
 
-    /** A log with the same entries, that changes by itself. */
+    /** An independent copy of this log. */
     MemoryLog copy() {
         MemoryLog copy = new MemoryLog();
         copy.base = base;
@@ -55,7 +55,7 @@ final class MemoryLog {
         }
     }
 
-    /** Whether the log, with what a snapshot stands for before it, has this very entry, or had it. */
+    /** Whether the log contains this entry, or contained it before compaction. */
     boolean has(LogPosition position) {
         if (position.index() <= base.index()) {
             return position.index() < base.index() || position.equals(base);
@@ -69,7 +69,7 @@ final class MemoryLog {
                 : runs.floorEntry(index).getValue().term();
     }
 
-    /** Drops the entries up to and with this index, if it has them. */
+    /** Drops the entries up to and including this index. */
     void compact(long index) {
         if (index <= base.index()) {
             return;
@@ -83,7 +83,7 @@ final class MemoryLog {
         }
     }
 
-    /** Lets a snapshot that ends at this position stand for everything before: what follows it stays, if it follows. */
+    /** Replaces the log up to this snapshot position. Later entries stay only if the log contains that position. */
     void install(LogPosition snapshot) {
         if (has(snapshot)) {
             compact(snapshot.index());
@@ -112,7 +112,7 @@ final class MemoryLog {
             EntryRun wanted = run.slice(Math.max(from, run.firstIndex()), Math.min(to, run.lastIndex()));
             bytes += wanted.sizeBytes();
             if (bytes > maxBytes) {
-                // Only the first run is cut: the next read begins with this one and gets it whole.
+                // Only the first run is split. A later one is left for the next read, which returns it whole.
                 if (read.isEmpty()) {
                     read.add(cut(wanted, maxBytes));
                 }
@@ -123,7 +123,7 @@ final class MemoryLog {
         return read;
     }
 
-    /** As many of the first entries as fit into so many bytes, but at least one. */
+    /** The longest prefix of the run that fits in {@code maxBytes}, but at least one entry. */
     private static EntryRun cut(EntryRun run, int maxBytes) {
         long last = run.firstIndex();
         long bytes = EntryRun.HEADER_BYTES + Integer.BYTES + (long) run.payloadBytes(last);

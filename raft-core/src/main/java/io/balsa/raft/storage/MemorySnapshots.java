@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots of a {@link MemoryStorage}. Safe for use by several threads. */
+/** The snapshots of a {@link MemoryStorage}. Thread-safe. */
 final class MemorySnapshots {
 
     private static final int KEPT = 2;
@@ -20,10 +20,9 @@ final class MemorySnapshots {
     private @Nullable Part part;
     private @Nullable Sink open;
 
-    /** What was received so far of a snapshot that was announced. */
+    /** A partly received snapshot. */
     private record Part(SnapshotInfo announced, ByteArrayOutputStream bytes) {}
 
-    /** The newest one, if there is any. */
     synchronized Optional<SnapshotInfo> newest() {
         return committed.isEmpty()
                 ? Optional.empty()
@@ -39,7 +38,7 @@ final class MemorySnapshots {
     }
 
     synchronized SnapshotSink begin(LogPosition last, long membershipIndex, Membership membership) {
-        // The size is not known yet; the rest is checked now rather than at the end.
+        // Validate the metadata now rather than at commit. The size and checksum are not known yet.
         SnapshotInfo unfinished = new SnapshotInfo(last, membershipIndex, membership, 0, 0);
         return opened(new Sink(unfinished, new ByteArrayOutputStream(), false));
     }
@@ -68,7 +67,7 @@ final class MemorySnapshots {
         return Optional.ofNullable(committed.get(last));
     }
 
-    /** Nobody has the store any more, so nobody may go on writing. What was received stays. */
+    /** Invalidates the open sink when the store is closed. A partly received snapshot is kept. */
     synchronized void release() {
         open = null;
     }
@@ -154,7 +153,7 @@ final class MemorySnapshots {
         return (int) crc.getValue();
     }
 
-    /** A snapshot that is there; whoever reads it keeps it. */
+    /** A committed snapshot. A reader's reference keeps it readable after it was dropped. */
     private static final class Snapshot implements SnapshotSource {
 
         private final SnapshotInfo info;
@@ -185,7 +184,7 @@ final class MemorySnapshots {
 
         @Override
         public void close() {
-            // Nothing is held but memory.
+            // There is no resource to release.
         }
     }
 }

@@ -124,7 +124,7 @@ public final class MemoryStorage implements Storage {
         change(log -> log.append(run));
     }
 
-    /** Changes what is written, and what is synced at the next sync. */
+    /** Applies a change to the written log now, and to the synced log at the next sync. */
     private void change(Consumer<MemoryLog> change) {
         change.accept(written);
         unsynced.add(change);

@@ -59,7 +59,7 @@ public final class SnapshotFile {
         return immutable(file, () -> Files.newInputStream(file));
     }
 
-    /** The same for a path that only the storage can resolve, as on a simulated disk. */
+    /** Like {@link #immutable(Path)}, for a path that only the storage can resolve, as on a simulated disk. */
     public static SnapshotFile immutable(Path file, Content content) {
         return new SnapshotFile(Objects.toString(file.getFileName(), ""), content, Optional.of(file));
     }
@@ -92,7 +92,7 @@ public final class SnapshotFile {
         return linkSource;
     }
 
-    /** Reads the file once, passes on each block and returns the file's checksums. */
+    /** Reads the file once, gives each block to {@code blocks} and returns the file's checksums. */
     public FileManifest.Entry scan(Blocks blocks) throws IOException {
         FileManifest.Hasher hasher = new FileManifest.Hasher();
         try (InputStream in = open()) {

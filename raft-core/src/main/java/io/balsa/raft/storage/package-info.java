@@ -1,7 +1,11 @@
 /**
  * The storage SPI and its value types.
  *
- * <p>A {@link io.balsa.raft.storage.Storage} guarantees that:
+ * <p>An application needs only {@link io.balsa.raft.storage.MemoryStorage} or
+ * {@link io.balsa.raft.storage.MemoryHostStorage} for tests, and {@link io.balsa.raft.storage.SnapshotFile} if its
+ * snapshots consist of files. Durable storage is in {@code raft-storage-file}. The other types are SPI.
+ *
+ * <p>An implementation of {@link io.balsa.raft.storage.Storage} guarantees that:
  *
  * <ol>
  * <li>writes before a successful {@code sync} survive any crash;

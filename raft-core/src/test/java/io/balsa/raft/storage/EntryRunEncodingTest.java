@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @DisplayName("The encoding of a run of entries")
 class EntryRunEncodingTest {
 
-    /** Entries 258 and 259 of term 7, "hi" and nothing. */
+    /** Entries 258 and 259 of term 7, with the payload "hi" and an empty one. */
     private static final String GOLDEN_HEX = "" //
             + "3f39f161" // CRC32C
             + "00000026" // length: 38 bytes
@@ -32,19 +32,19 @@ class EntryRunEncodingTest {
     private static final EntryRun GOLDEN_RUN = run(258, 7, "hi", "");
 
     @Test
-    @DisplayName("is these bytes, now and for ever")
+    @DisplayName("matches the golden bytes")
     void encodesToTheGoldenBytes() {
         assertThat(HexFormat.of().formatHex(bytesOf(GOLDEN_RUN))).isEqualTo(GOLDEN_HEX);
     }
 
     @Test
-    @DisplayName("of old is still understood")
+    @DisplayName("is decoded from the golden bytes")
     void decodesTheGoldenBytes() {
         assertThat(EntryRun.decode(golden())).isEqualTo(GOLDEN_RUN);
     }
 
     @ParameterizedTest(name = "{0} has code {1}")
-    @DisplayName("has these numbers for the kinds of entries, now and for ever")
+    @DisplayName("has a fixed code for each kind of entry")
     @CsvSource({"COMMAND, 0", "NO_OP, 1", "MEMBERSHIP, 2", "SESSION, 3"})
     void numbersTheKinds(EntryKind kind, int code) {
         assertThat(bytesOf(EntryRun.of(1, 1, kind, List.of(new byte[0])))[24]).isEqualTo((byte) code);
@@ -52,7 +52,7 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("stands between a buffer's position and its limit, whatever is around it")
+    @DisplayName("is decoded between a buffer's position and its limit")
     void isFoundWithinABuffer() {
         byte[] run = bytesOf(GOLDEN_RUN);
         ByteBuffer surrounded = ByteBuffer.allocate(run.length + 9).put(5, run);
@@ -62,8 +62,8 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("is understood in a buffer that has no array")
-    void isUnderstoodInADirectBuffer() {
+    @DisplayName("is decoded from a direct buffer")
+    void isDecodedFromADirectBuffer() {
         ByteBuffer direct = ByteBuffer.allocateDirect(GOLDEN_RUN.sizeBytes());
         direct.put(GOLDEN_RUN.encoded()).flip();
 
@@ -71,13 +71,13 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("is understood in a buffer that is read-only")
-    void isUnderstoodInAReadOnlyBuffer() {
+    @DisplayName("is decoded from a read-only buffer")
+    void isDecodedFromAReadOnlyBuffer() {
         assertThat(EntryRun.decode(GOLDEN_RUN.encoded())).isEqualTo(GOLDEN_RUN);
     }
 
     @Test
-    @DisplayName("is refused as an illegal argument, whichever byte is changed to whatever else")
+    @DisplayName("is refused if any byte is changed to any other value")
     void refusesEveryChangedByte() {
         byte[] whole = golden().array();
 
@@ -91,7 +91,7 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("is refused at every length but its own")
+    @DisplayName("is refused if it is truncated at any length")
     void refusesTruncatedBytes() {
         byte[] whole = golden().array();
 
@@ -112,13 +112,13 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("is refused when it is nothing but zeros")
+    @DisplayName("is refused if it is all zeros")
     void refusesZeros() {
         assertThatIllegalArgumentException().isThrownBy(() -> EntryRun.decode(ByteBuffer.allocate(28)));
     }
 
     @ParameterizedTest(name = "{3}")
-    @DisplayName("is refused when it contradicts itself, though its checksum is right")
+    @DisplayName("is refused if its fields are inconsistent, despite a valid checksum")
     @CsvSource({
         " 8, 8, 0000000000000000, first index is 0",
         " 8, 8, ffffffffffffffff, first index is negative",
@@ -151,7 +151,7 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("has its checksum over everything but the checksum")
+    @DisplayName("begins with a checksum of all other bytes")
     void hasItsChecksumFirst() {
         assertThat(GOLDEN_RUN.checksum()).isEqualTo(crcOf(golden()));
     }

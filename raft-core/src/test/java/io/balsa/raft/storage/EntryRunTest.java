@@ -25,8 +25,8 @@ class EntryRunTest {
     private static final EntryRun RUN = run(10, 3, "first", "", "third", "");
 
     @Test
-    @DisplayName("knows its first and last index, term, kind and count")
-    void knowsItsEnds() {
+    @DisplayName("reports its first and last index, term, kind and count")
+    void reportsItsMetadata() {
         assertThat(RUN.firstIndex()).isEqualTo(10);
         assertThat(RUN.lastPosition()).isEqualTo(new LogPosition(13, 3));
         assertThat(RUN.kind()).isEqualTo(EntryKind.COMMAND);
@@ -34,26 +34,26 @@ class EntryRunTest {
     }
 
     @Test
-    @DisplayName("gives the entries back that it was made of")
-    void givesItsEntriesBack() {
+    @DisplayName("returns the entries that it was built from")
+    void returnsItsEntries() {
         assertThat(RUN.entries())
                 .containsExactly(entry(10, 3, "first"), entry(11, 3, ""), entry(12, 3, "third"), entry(13, 3, ""));
     }
 
     @Test
-    @DisplayName("tells the length of a payload")
-    void tellsTheLengthOfAPayload() {
+    @DisplayName("reports the length of each payload")
+    void reportsPayloadLengths() {
         assertThat(Stream.of(10, 11, 12, 13).map(RUN::payloadBytes)).containsExactly(5, 0, 5, 0);
     }
 
     @Test
-    @DisplayName("shows a payload without copying it")
-    void showsAPayload() {
+    @DisplayName("returns a view of a payload")
+    void returnsAPayloadView() {
         assertThat(RUN.payload(12)).isEqualTo(ByteBuffer.wrap(bytes("third")));
     }
 
     @Test
-    @DisplayName("shows one payload after the other, in any order, through a single view")
+    @DisplayName("exposes its payloads in any order through one reused view")
     void showsPayloadsThroughOneView() {
         ByteBuffer view = RUN.encoded();
 
@@ -74,13 +74,13 @@ class EntryRunTest {
     }
 
     @Test
-    @DisplayName("may end at the largest index but one")
+    @DisplayName("may end at Long.MAX_VALUE - 1")
     void mayEndAtTheLargestIndex() {
         assertThat(run(Long.MAX_VALUE - 1, Long.MAX_VALUE, "x").lastIndex()).isEqualTo(Long.MAX_VALUE - 1);
     }
 
     @ParameterizedTest(name = "{0}/{1} is refused")
-    @DisplayName("begins at index 1 and term 1 at the earliest, and does not overflow")
+    @DisplayName("refuses an index or term below 1, and an index that would overflow")
     @CsvSource({"0, 1", "1, 0", "-1, 1", "1, -1", "9223372036854775807, 1"})
     void refusesAnIllegalPosition(long firstIndex, long term) {
         assertThatIllegalArgumentException().isThrownBy(() -> run(firstIndex, term, "x"));
@@ -123,7 +123,7 @@ class EntryRunTest {
     }
 
     @ParameterizedTest(name = "{0}..{1}")
-    @DisplayName("can be sliced, and the slice is the run that these entries alone would make")
+    @DisplayName("can be sliced into a run equal to one built from those entries")
     @CsvSource({"10, 10", "10, 12", "11, 11", "11, 13", "13, 13", "10, 13"})
     void canBeSliced(long from, long to) {
         List<byte[]> payloads = RUN.entries().subList((int) from - 10, (int) to - 9).stream()
@@ -134,20 +134,20 @@ class EntryRunTest {
     }
 
     @Test
-    @DisplayName("is not copied when the slice is all of it")
+    @DisplayName("is not copied for a slice of all its entries")
     void isItsOwnSlice() {
         assertThat(RUN.slice(10, 13)).isSameAs(RUN);
     }
 
     @ParameterizedTest(name = "{0}..{1} of 10..13 is refused")
-    @DisplayName("cannot be sliced out of its bounds, or to nothing")
+    @DisplayName("refuses a slice that is empty or out of bounds")
     @CsvSource({"9, 13", "10, 14", "12, 11", "14, 14", "9, 9"})
     void cannotBeSlicedOutOfBounds(long from, long to) {
         assertThatExceptionOfType(IndexOutOfBoundsException.class).isThrownBy(() -> RUN.slice(from, to));
     }
 
     @Test
-    @DisplayName("does not change with the payloads it was made of")
+    @DisplayName("copies the payloads that it is built from")
     void copiesItsPayloads() {
         byte[] payload = bytes("before");
         EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(payload));
@@ -158,15 +158,15 @@ class EntryRunTest {
     }
 
     @Test
-    @DisplayName("shows its bytes, but not for writing")
+    @DisplayName("returns only read-only views")
     void isReadOnly() {
         assertThatThrownBy(() -> RUN.encoded().put(0, (byte) 0)).isInstanceOf(ReadOnlyBufferException.class);
         assertThatThrownBy(() -> RUN.payload(10).put(0, (byte) 0)).isInstanceOf(ReadOnlyBufferException.class);
     }
 
     @Test
-    @DisplayName("shows its bytes from the first on, however far others have read them")
-    void showsAllItsBytesEachTime() {
+    @DisplayName("returns an independent view of its encoding at each call")
+    void returnsIndependentViews() {
         ByteBuffer read = RUN.encoded();
         read.position(read.limit());
 
@@ -174,20 +174,20 @@ class EntryRunTest {
     }
 
     @Test
-    @DisplayName("is the same as another of the same bytes")
+    @DisplayName("equals another run with the same bytes")
     void equalsByBytes() {
         assertThat(run(10, 3, "first", "", "third", "")).isEqualTo(RUN).hasSameHashCodeAs(RUN);
     }
 
     @Test
-    @DisplayName("differs from another of which only the boundary between two payloads differs")
+    @DisplayName("differs from a run with the same payload bytes but other boundaries")
     void differsByBoundaries() {
         assertThat(run(1, 1, "a", "bc")).isNotEqualTo(run(1, 1, "ab", "c"));
     }
 
     @Test
-    @DisplayName("reads as its indexes, term, kind and size")
-    void readsAsItsIndexes() {
+    @DisplayName("prints its indexes, term, kind and size")
+    void printsASummary() {
         assertThat(RUN).hasToString("10..13/3 COMMAND (54 bytes)");
         assertThat(run(7, 2, "x")).hasToString("7/2 COMMAND (33 bytes)");
     }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("What a server remembers besides its log")
+@DisplayName("A hard state")
 class HardStateTest {
 
     private static final Optional<NodeId> VOTE = Optional.of(NodeId.of(2));
 
     @Test
-    @DisplayName("is the same as another only if term and vote are")
+    @DisplayName("equals another only if term and vote are equal")
     void equalsByItsParts() {
         assertThat(new HardState(5, VOTE))
                 .isEqualTo(new HardState(5, Optional.of(NodeId.of(2))))

@@ -40,7 +40,7 @@ class LogPositionTest {
     }
 
     @Test
-    @DisplayName("is the same as another only if index and term are")
+    @DisplayName("equals another only if index and term are equal")
     void equalsByItsParts() {
         assertThat(new LogPosition(17, 3))
                 .isEqualTo(new LogPosition(17, 3))
@@ -50,8 +50,8 @@ class LogPositionTest {
     }
 
     @Test
-    @DisplayName("reads as index and term")
-    void readsAsIndexAndTerm() {
+    @DisplayName("prints its index and term")
+    void printsIndexAndTerm() {
         assertThat(new LogPosition(17, 3)).hasToString("17/3");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What snapshots in memory do beyond what the conformance suite of the testkit asks of every storage. */
+/** Covers the snapshot behaviour of {@link MemoryStorage} that the testkit's conformance suite does not. */
 @DisplayName("Snapshots in memory")
 class MemorySnapshotsTest {
 
@@ -47,7 +47,7 @@ class MemorySnapshotsTest {
     }
 
     @Test
-    @DisplayName("survive a crash once they are committed, even if the log does not reach them then")
+    @DisplayName("survive a crash once committed, even if the recovered log does not reach them")
     void surviveACrash() {
         memory.append(run(1, 1, "a"));
         memory.sync();
@@ -63,8 +63,8 @@ class MemorySnapshotsTest {
     }
 
     @Test
-    @DisplayName("stand for the log from the next sync on")
-    void standForTheLogOnceSynced() {
+    @DisplayName("replace the compacted entries durably at the next sync")
+    void replaceTheLogOnceSynced() {
         memory.append(run(1, 1, "a", "b", "c"));
         memory.sync();
         take(2, 1);
@@ -79,8 +79,8 @@ class MemorySnapshotsTest {
     }
 
     @Test
-    @DisplayName("are written by nobody who lost the store")
-    void areWrittenByNobodyWhoLostTheStore() {
+    @DisplayName("cannot be committed through a sink from before a crash")
+    void cannotBeCommittedAfterACrash() {
         SnapshotSink sink = memory.beginSnapshot(new LogPosition(1, 1), 0, FOUNDING);
         memory.loseUnsynced();
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a store in memory does beyond what the conformance suite of the testkit asks of every storage. */
-@DisplayName("A store in memory")
+/** Covers the behaviour of {@link MemoryStorage} that the testkit's conformance suite does not. */
+@DisplayName("A MemoryStorage")
 class MemoryStorageTest {
 
     static final NodeIdentity SELF = new NodeIdentity("orders", NodeId.of(1), 4711);
@@ -31,7 +31,7 @@ class MemoryStorageTest {
         memory.open(SELF, FOUNDING);
     }
 
-    /** What a server finds that is started after a crash of the machine. */
+    /** Simulates a machine crash and returns the recovered state. */
     private StoredState openedAfterACrash() {
         memory.loseUnsynced();
         return memory.open(SELF, FOUNDING);
@@ -48,7 +48,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("is refused as long as another server has it")
+    @DisplayName("refuses a second open while it is in use")
     void isInUse() {
         assertThatExceptionOfType(StorageException.class)
                 .isThrownBy(() -> memory.open(SELF, FOUNDING))
@@ -57,8 +57,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("tells a stranger in a sentence whose it is")
-    void tellsWhoseItIs() {
+    @DisplayName("refuses another identity, and names its owner")
+    void refusesAnotherOwner() {
         memory.close();
 
         assertThatExceptionOfType(StorageException.class)
@@ -68,14 +68,14 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("takes nothing before it is opened")
-    void takesNothingBeforeItIsOpened() {
+    @DisplayName("refuses calls before it is opened")
+    void refusesCallsBeforeOpen() {
         assertThatIllegalStateException().isThrownBy(() -> new MemoryStorage().append(run(1, 1, "x")));
     }
 
     @Test
-    @DisplayName("takes nothing after it was closed")
-    void takesNothingAfterItWasClosed() {
+    @DisplayName("refuses calls after it is closed")
+    void refusesCallsAfterClose() {
         memory.close();
 
         assertThatIllegalStateException().isThrownBy(() -> memory.writeHardState(VOTED));
@@ -85,8 +85,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("says what is wrong with a run that leaves a gap")
-    void saysWhereTheGapIs() {
+    @DisplayName("refuses a run that leaves a gap, and names both positions")
+    void refusesAGap() {
         memory.append(run(1, 1, "a"));
 
         assertThatIllegalArgumentException()
@@ -105,7 +105,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("reads a run that is too long up to where the bytes end")
+    @DisplayName("splits the first run of a read at the byte limit")
     void cutsTheFirstRun() {
         memory.append(run(1, 1, "a", "b", "c", "d"));
 
@@ -113,7 +113,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("leaves a later run out that does not fit whole")
+    @DisplayName("omits a later run that exceeds the byte limit")
     void doesNotCutALaterRun() {
         EntryRun first = run(1, 1, "a");
         memory.append(first);
@@ -123,8 +123,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("keeps what was not synced when it is closed, since nothing crashed")
-    void keepsWhatWasNotSynced() {
+    @DisplayName("keeps unsynced writes across a clean close")
+    void keepsUnsyncedWritesOnClose() {
         memory.append(run(1, 1, "a"));
         memory.close();
 
@@ -132,8 +132,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("falls back to the last sync in a crash")
-    void losesWhatWasNotSynced() {
+    @DisplayName("reverts to the last sync in a crash")
+    void losesUnsyncedWritesInACrash() {
         memory.writeHardState(VOTED);
         memory.append(run(1, 1, "a"));
         memory.sync();
@@ -147,8 +147,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("finds the entries again in a crash whose dropping was not synced")
-    void bringsBackWhatWasNotDroppedDurably() {
+    @DisplayName("undoes an unsynced truncation in a crash")
+    void undoesAnUnsyncedTruncation() {
         memory.append(run(1, 1, "a", "b", "c"));
         memory.sync();
         memory.append(run(2, 2, "B"));
@@ -160,8 +160,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("does not bring entries back in a crash whose dropping was synced")
-    void losesWhatWasDroppedDurably() {
+    @DisplayName("keeps a synced truncation in a crash")
+    void keepsASyncedTruncation() {
         memory.append(run(1, 1, "a", "b", "c"));
         memory.sync();
         memory.append(run(2, 2, "B"));
@@ -171,8 +171,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("does not lose what it has told when it was opened, synced or not")
-    void keepsWhatItHasTold() {
+    @DisplayName("keeps the state that open returned in a crash, synced or not")
+    void keepsTheStateThatOpenReturned() {
         memory.append(run(1, 1, "a"));
         memory.writeHardState(VOTED);
         memory.close();
@@ -182,8 +182,8 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("goes on after a crash as if what was lost had never been")
-    void goesOnAfterACrash() {
+    @DisplayName("accepts new entries in place of those that a crash lost")
+    void acceptsNewEntriesAfterACrash() {
         memory.append(run(1, 1, "lost"));
         openedAfterACrash();
 

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the read errors of one file into corruption (ADR 85): a block that fails twice reads as filler, which no checksum accepts.
- * The caller must verify what it reads, and never write the filler back. For one thread.
+ * Turns the read errors of one file into corruption (ADR 85): a block that fails twice reads as filler, which no
+ * checksum accepts. The caller must verify what it reads, and never write the filler back. Not thread-safe.
  */
 final class BadBlocks {
 
@@ -19,7 +19,7 @@ final class BadBlocks {
 
     private final NavigableSet<Long> starts = new TreeSet<>();
 
-    /** Like {@link #readAll}, for a caller that need not tell a read error from a checksum mismatch. */
+    /** Like {@link #readAll}, for a caller that treats a read error and a checksum mismatch alike. */
     static ByteBuffer read(DiskFile file, ByteBuffer into, long position) throws IOException {
         return new BadBlocks().readAll(file, into, position);
     }
@@ -84,7 +84,7 @@ final class BadBlocks {
         }
     }
 
-    /** Writes what {@link #readAll} returned back to its place, except the bad blocks, which are not in the page cache. */
+    /** Writes back the bytes that {@link #readAll} returned, except the bad blocks, which are not in the page cache. */
     void writeReadable(DiskFile file, ByteBuffer bytes, long position) throws IOException {
         long end = position + bytes.limit();
         long at = position;

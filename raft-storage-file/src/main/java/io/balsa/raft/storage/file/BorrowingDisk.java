@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The disk as a snapshot's writer uses it: a write that finds it full has the store release space, and continues (ADR 84). */
+/**
+ * The disk that snapshots are written to. A write that finds it full asks the store to release reserved space, and
+ * retries (ADR 84).
+ */
 record BorrowingDisk(Disk disk, Lender lender) implements Disk {
 
     @FunctionalInterface
@@ -95,7 +98,7 @@ record BorrowingDisk(Disk disk, Lender lender) implements Disk {
         return disk.toString();
     }
 
-    /** A failed sync is never repeated. */
+    /** Retries only writes, because a repeated sync could falsely succeed. */
     private record BorrowingFile(BorrowingDisk disk, DiskFile file) implements DiskFile {
 
         @Override

@@ -36,7 +36,7 @@ final class Catalog implements Closeable {
     private volatile WalMark synced;
     private volatile long durableVersion;
 
-    /** {@link #rewrite} must come before the first commit. */
+    /** Creates the catalog from a recovered image. Call {@link #rewrite} before the first commit. */
     Catalog(SharedParts parts, CatalogImage image) {
         storeId = parts.host().storeId();
         slackBytes = Preallocation.first(parts.settings().segmentBytes()) / 4;

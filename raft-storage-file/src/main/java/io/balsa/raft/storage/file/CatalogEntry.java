@@ -13,9 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the catalog records about one group.
+ * The catalog's record of one group.
  *
- * @param epoch log records with another epoch are dead. It increases whenever the whole log is dropped, across deletions too
+ * @param epoch log records with another epoch are ignored. It increases whenever the whole log is dropped, across
+ *     deletions too
  * @param base the log begins after this position
  * @param promised how far the log reached before it lost entries; otherwise zero
  * @param syncedSnapshot the index of a snapshot whose name is known to be durable, or {@link #DISCARDING}
@@ -30,7 +31,7 @@ record CatalogEntry(
         long syncedSnapshot,
         Optional<IdentityFile> replica) {
 
-    /** In place of a snapshot's index: the log was discarded, and all snapshots must follow. */
+    /** A value of {@code syncedSnapshot}: the log was discarded, and the snapshots must still be set aside. */
     static final long DISCARDING = Long.MAX_VALUE;
 
     private static final int FIXED_BYTES = 66;
@@ -42,7 +43,7 @@ record CatalogEntry(
         DELETED
     }
 
-    /** A group that was never stored is like one that was deleted before its first term. */
+    /** The entry of a group that was never stored. It equals a tombstone with term 0. */
     static CatalogEntry absent(int id) {
         return new CatalogEntry(
                 id, State.DELETED, HardState.INITIAL, 0, LogPosition.ZERO, LogPosition.ZERO, 0, Optional.empty());
@@ -110,7 +111,7 @@ record CatalogEntry(
                 .array();
     }
 
-    /** Omits the replica's identity and initial membership, which an earlier entry gave. */
+    /** Encodes the entry without the replica's identity and initial membership, which an earlier entry holds. */
     byte[] encodeChange() {
         ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES).putInt(id).put((byte) STATE_CODES.indexOf(state));
         out.putLong(hardState.currentTerm())

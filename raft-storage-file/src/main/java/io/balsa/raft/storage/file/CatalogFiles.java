@@ -25,7 +25,7 @@ final class CatalogFiles implements Closeable {
     private final Deque<FailureLatch.Step> steps = new ArrayDeque<>();
     private int position;
 
-    /** The copy that recovery used is replaced last. */
+    /** Orders the copies so that the one that recovery read is replaced last. */
     CatalogFiles(Disk disk, FileWatch watch, String recovered) {
         this.disk = disk;
         this.watch = watch;

@@ -104,7 +104,7 @@ record CatalogImage(
         }
     }
 
-    /** Reads the copy that reaches further. */
+    /** Reads the copy with the higher version. */
     static CatalogImage read(Disk disk, NodeIdentity host, List<String> files) throws IOException {
         List<Copy> copies = new ArrayList<>();
         for (String name : SharedNames.CATALOGS) {

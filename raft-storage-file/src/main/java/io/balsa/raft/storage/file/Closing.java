@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
 
-/** Closes many things, all of them, even if some cannot be closed. */
+/** Closes resources without letting one failure skip the rest or hide another. */
 final class Closing {
 
     private Closing() {}
@@ -18,7 +18,7 @@ final class Closing {
         }
     }
 
-    /** Closes all; then throws what went wrong first, if anything did. */
+    /** Closes every resource, then throws the first failure, if any. */
     static void all(Collection<? extends Closeable> open) throws IOException {
         IOException failure = null;
         for (Closeable next : open) {

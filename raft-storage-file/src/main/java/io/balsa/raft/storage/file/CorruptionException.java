@@ -36,7 +36,7 @@ public final class CorruptionException extends StorageException {
 
     private record Place(String directory, String file, long offset, long index) {}
 
-    /** Corruption of a snapshot that the store can do without. */
+    /** Corruption of a snapshot, which alone does not make the store unusable. */
     static CorruptionException ofSnapshot(String directory, String file, long offset, String problem) {
         return new CorruptionException(new Place(directory, file, offset, 0), problem, WHAT_TO_DO_ABOUT_A_SNAPSHOT);
     }

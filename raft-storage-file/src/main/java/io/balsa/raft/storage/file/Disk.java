@@ -25,8 +25,8 @@ public interface Disk {
     void createDirectory() throws IOException;
 
     /**
-     * A subdirectory, which must be {@linkplain #createDirectory created} before use. Does no I/O. The default keeps its files in
-     * this directory, with {@code name} and a dot before their names.
+     * A subdirectory, which must be {@linkplain #createDirectory created} before use. Does no I/O. The default emulates
+     * it within this directory, by prefixing file names with {@code name} and a dot.
      */
     default Disk directory(String name) {
         return new PrefixedDisk(this, name + ".", failure -> {});

@@ -65,7 +65,7 @@ public interface DiskFile extends Closeable {
     default ByteBuffer readAll(ByteBuffer into, long position) throws IOException {
         int start = into.position();
         while (into.hasRemaining() && read(into, position + into.position() - start) >= 0) {
-            // A read may be short; go on where it ended.
+            // A read may return fewer bytes than requested.
         }
         return into.flip();
     }

@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Puts the stream of an unpublished snapshot on disk. For one thread. */
+/** Writes the stream of an unpublished snapshot to disk. Not thread-safe. */
 interface DraftWriter extends Closeable {
 
     /** The stream offset of the next write. */

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One look at a whole store. It finds out what the first half of a {@linkplain StoreOpening start} finds out, with the same
- * readers, and goes on behind the first damage. Changes nothing. For one thread.
+ * One read-only pass over a single-group store. It uses the same readers as {@link StoreOpening}, but continues past
+ * the first corruption. Not thread-safe.
  */
 final class Examination {
 
@@ -22,13 +22,13 @@ final class Examination {
     private final boolean inUse;
     private final List<CorruptionException> refusals = new ArrayList<>();
     private final List<CorruptionException> damagedSnapshots = new ArrayList<>();
-    private final List<CorruptionException> newerDamaged = new ArrayList<>(); // newer than the newest sound snapshot
+    private final List<CorruptionException> newerDamaged = new ArrayList<>(); // newer than the newest intact snapshot
     private Optional<HardStateFound> hardState = Optional.empty();
     private Optional<SnapshotInfo> newest = Optional.empty();
 
     private record HardStateFound(HardState state, long version, long logSynced) {}
 
-    /** What was found, and where the runs stand that make up the log. */
+    /** The report, and the index with which the log's entries can be read. */
     record Found(StoreReport report, RunIndex index) {}
 
     Examination(InspectedDisk disk, IdentityFile identity, boolean inUse) {
@@ -38,9 +38,9 @@ final class Examination {
     }
 
     /**
-     * Reads the log, and of the snapshots the headers, or all.
+     * Reads the hard state, the log and the snapshot headers.
      *
-     * @param wholeSnapshots whether snapshots are read to their ends
+     * @param wholeSnapshots whether to verify the snapshots' contents too
      */
     Found examine(boolean wholeSnapshots, StoreInspection.Progress progress) throws IOException {
         List<String> files = disk.list();
@@ -104,7 +104,7 @@ final class Examination {
         return bytes;
     }
 
-    /** A server deletes what it no longer needs at any time; any other failure is one. */
+    /** Rethrows the failure, unless a running node has deleted the file meanwhile. */
     private void requireGone(String name, IOException failure) throws IOException {
         if (!inUse || disk.list().contains(name)) {
             throw failure;
@@ -119,7 +119,7 @@ final class Examination {
         }
     }
 
-    /** The log, unless it is damaged; what could be replayed all the same, {@code recovery} knows. */
+    /** Replays the log. Returns empty if it is corrupt; {@code recovery} then holds the intact prefix. */
     private Optional<RecoveredLog> replay(LogRecovery recovery, List<String> files) throws IOException {
         try {
             RecoveredLog log = recovery.recover(files);
@@ -129,7 +129,7 @@ final class Examination {
             }
             return Optional.of(log);
         } catch (CorruptionException e) {
-            if (!inUse) { // what is written at this moment looks like damage if it is seen in part
+            if (!inUse) { // a write in progress can look like corruption
                 refusals.add(e);
             }
             requireStillThere(files.stream().filter(FileNames::isSegment).toList());
@@ -137,7 +137,10 @@ final class Examination {
         }
     }
 
-    /** A server writes over the segments that it no longer needs: where the log seems to end in one, it does not. */
+    /**
+     * A running node reuses compacted segments, so a segment that has disappeared may have shown a false end of the
+     * log.
+     */
     private void requireStillThere(List<String> segments) throws IOException {
         if (inUse && !disk.list().containsAll(segments)) {
             throw new IOException("a segment was deleted during the read");

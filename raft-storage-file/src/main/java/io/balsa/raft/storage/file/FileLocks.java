@@ -32,7 +32,9 @@ final class FileLocks {
 
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
-    /** Channels that met a lock of another class loader or of the application. The next attempt reuses them. */
+    /**
+     * Channels that found the file locked by another class loader or by the application. The next attempt reuses them.
+     */
     private static final Map<Attempt, FileChannel> PARKED = new HashMap<>();
 
     private FileLocks() {}

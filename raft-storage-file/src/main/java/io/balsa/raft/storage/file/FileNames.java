@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What the files of a store are called. */
+/** The names of a store's files. */
 final class FileNames {
 
     static final String LOCK = "lock";
@@ -16,31 +16,31 @@ final class FileNames {
     /** The name of a shared store's identity until all its groups are restored. No release opens a store without an identity. */
     static final String RESTORING = IDENTITY + ".restoring";
 
-    /** Is there as long as a leader has to give back what the store lost. */
+    /** The repair marker. It exists until a leader has replicated the lost entries again. */
     static final String MENDING = "mending";
 
-    /** What the name of a file ends in as long as it is being made. */
+    /** The suffix of a temporary file. */
     static final String NEW = ".new";
 
-    /** What keeps some room free, see {@link Reserve}. */
+    /** The {@link Reserve} for writes in flight. */
     static final String RESERVE = "reserve" + NEW;
 
-    /** The {@link Reserve} for leaders' first entries; a start keeps it. */
+    /** The {@link Reserve} for a new leader's first entries. It is kept across restarts. */
     static final String ELECTION_RESERVE = "election-reserve";
 
-    /** What the name of a snapshot ends in as long as it is being received; unlike other such files, it is kept. */
+    /** The suffix of a partly received snapshot. Unlike a temporary file, it is kept across restarts. */
     static final String PART = ".part";
 
-    /** What the name ends in of what is left of a damaged file, which is kept until the store is whole again. */
+    /** The suffix of a corrupt file that is set aside until the repair ends. */
     static final String DAMAGED = ".damaged";
 
-    /** The snapshot of our own that is being taken. */
+    /** The local snapshot that is being written. */
     static final String OWN_SNAPSHOT = "snapshot" + NEW;
 
-    /** The file that a local snapshot is adding to the {@link FilePool}. */
+    /** The file that a local snapshot is adding to the pool of file sets. */
     static final String OWN_CONTENT = "file" + NEW;
 
-    /** The ending of a pool file that was found corrupt. */
+    /** The suffix of a pool file that was found corrupt. */
     static final String CORRUPT = ".corrupt";
 
     /** Makes the next start verify the whole snapshot, even if the state machine does not need it. */
@@ -66,12 +66,12 @@ final class FileNames {
         return SEGMENT.matcher(name).matches();
     }
 
-    /** The global offset at which the segment of this name begins. */
+    /** The global offset at which the named segment begins. */
     static long baseOf(String segment) {
         return Long.parseUnsignedLong(segment, BASE_AT, BASE_AT + BASE_DIGITS, 16);
     }
 
-    /** The snapshot whose last entry is this one. */
+    /** The snapshot that ends at this position. */
     static String snapshot(LogPosition last) {
         return "snapshot-" + HEX.toHexDigits(last.index()) + "-" + HEX.toHexDigits(last.term()) + ".snap";
     }
@@ -80,7 +80,7 @@ final class FileNames {
         return SNAPSHOT.matcher(name).matches();
     }
 
-    /** The last entry of the snapshot of this name. */
+    /** The last entry that the named snapshot covers. */
     static LogPosition lastOf(String snapshot) {
         return new LogPosition(
                 Long.parseLong(snapshot, INDEX_AT, INDEX_AT + BASE_DIGITS, 16),
@@ -110,23 +110,23 @@ final class FileNames {
         return name.endsWith(PART) && isSnapshot(without(PART, name));
     }
 
-    /** Whether the file is one of ours that was never finished, and never will be. */
+    /** Whether this is a temporary file of the store, which startup deletes. */
     static boolean isUnfinished(String name) {
         return List.of(OWN_SNAPSHOT, OWN_CONTENT, VERIFY, RESERVE).contains(name)
                 || (name.endsWith(NEW) && (isStored(without(NEW, name)) || isSetAside(without(NEW, name))));
     }
 
-    /** Whether the file is what is left of a damaged one. */
+    /** Whether this is a corrupt file that a repair has set aside. */
     static boolean isSetAside(String name) {
         return name.endsWith(DAMAGED) && isStored(without(DAMAGED, name));
     }
 
-    /** The name without the ending that it has. */
+    /** Strips a suffix that the name is known to have. */
     static String without(String ending, String name) {
         return name.substring(0, name.length() - ending.length());
     }
 
-    /** Whether the file is one that only a whole store has. */
+    /** Whether this is the final name of a store file, in any format. */
     static boolean isStored(String name) {
         return List.of(IDENTITY, HARD_STATE, MENDING).contains(name)
                 || isSegment(name)

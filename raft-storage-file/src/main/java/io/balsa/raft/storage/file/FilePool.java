@@ -38,7 +38,7 @@ final class FilePool {
         this.syncDirectory = syncDirectory;
     }
 
-    /** Must precede any write of a file set: an older release would delete it as a corrupt snapshot. */
+    /** Raises the store's format. Call it before writing a file set, which an older release would delete as corrupt. */
     synchronized void prepare() throws IOException {
         if (!used) {
             upgradeFormat.run();

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** Receives the files that follow a manifest, moving the position past verified content that is already on disk. */
 final class FileSetReceiver implements DraftWriter {
 
-    /** Bounds how far one write skips ahead: a leader that sees no progress compacts the entries this node needs next. */
+    /**
+     * Bounds how far one write skips ahead. A leader that sees no progress compacts the entries that this node needs
+     * next.
+     */
     static final long MAX_SKIP_BYTES = 64L << 20;
 
     private final Disk disk;

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Adds the files of one local snapshot to the {@link FilePool}. A file that is already linked into the pool is recognised by
- * its inode and not read. For one thread.
+ * Adds the files of one local snapshot to the {@link FilePool}. A file that is already linked into the pool is
+ * recognised by its inode and not read. Not thread-safe.
  */
 final class FileSetWriter {
 

@@ -8,17 +8,17 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The first 96 bytes of every file, and of every slot of the hard state: what it is, whether it is undamaged, which format
- * it has and whose it is. Magic, checksum and format stand where they stand in every format there will ever be.
+ * The first 96 bytes of every file header and hard-state slot: the file's type, checksum, format and owner. The first
+ * three fields keep their offsets in all future formats.
  *
  * <pre>
  *   0  u32  magic
  *   4  u32  CRC32C of everything that follows, to the end of the block
- *   8  u32  format version: 1, or 2 in a file set and in the identity of a store that may hold one; 3 in a shared store's
+ *   8  u32  format version: 1; 2 in a file set and its store's identity; 3 in a shared store's identity
  *  12  u32  length of the cluster's name
  *  16  u64  node id
  *  24  u64  store id
- *  32  64 bytes: the cluster's name in ASCII, filled up with zeros
+ *  32  64 bytes: the cluster's name in ASCII, zero-padded
  * </pre>
  */
 final class FileStamp {
@@ -44,7 +44,7 @@ final class FileStamp {
 
     private FileStamp() {}
 
-    /** A block of {@code size} zeros with a stamp, positioned after it; {@link #seal} it when it is filled in. */
+    /** Allocates a block of {@code size} bytes, positioned after its stamp. Fill it in, then {@link #seal} it. */
     static ByteBuffer begin(int magic, int size, NodeIdentity identity) {
         return begin(magic, size, identity, FORMAT);
     }
@@ -58,31 +58,30 @@ final class FileStamp {
         return block.position(BYTES);
     }
 
-    /** Computes the checksum; the whole block is then ready to be written. */
+    /** Stores the checksum and returns the block, ready to be written. */
     static ByteBuffer seal(ByteBuffer block) {
         block.clear();
         return block.putInt(CRC_AT, crcOf(block));
     }
 
-    /** Whether the block, from 0 to its limit, is of this kind and undamaged; its format may be any. */
+    /** Whether the block, from 0 to its limit, has this magic and a valid checksum. The format is not checked. */
     static boolean isSound(ByteBuffer block, int magic) {
         return block.limit() >= BYTES && block.getInt(0) == magic && block.getInt(CRC_AT) == crcOf(block);
     }
 
-    /** Whether a sound identity or snapshot header has a format that this release reads. */
+    /** Whether an intact identity or snapshot header has a format that this release reads. */
     static boolean isSupported(ByteBuffer block) {
         return formatOf(block) == FORMAT || formatOf(block) == FILE_SET_FORMAT;
     }
 
-    /** The format of a sound block. */
     static int formatOf(ByteBuffer block) {
         return block.getInt(FORMAT_AT);
     }
 
     /**
-     * Whose a sound block of our format is; the block is then positioned after the stamp.
+     * Decodes the owner of an intact block, and positions the block after the stamp.
      *
-     * @throws IllegalArgumentException if that makes no sense
+     * @throws IllegalArgumentException if the identity is invalid
      */
     static NodeIdentity identityOf(ByteBuffer block) {
         byte[] name = new byte[NodeIdentity.MAX_CLUSTER_LENGTH];

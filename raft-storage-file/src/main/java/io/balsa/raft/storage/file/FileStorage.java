@@ -206,7 +206,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
-        // The size is not known yet; the rest is checked now rather than at the end.
+        // Validate the metadata now rather than at commit. The size and checksum are not known yet.
         SnapshotInfo unfinished = new SnapshotInfo(last, membershipIndex, membership, 0, 0);
         return onSnapshots("create", snapshots -> snapshots.begin(unfinished));
     }

@@ -33,7 +33,7 @@ final class FileWatch {
         keys.remove(name);
     }
 
-    /** Throws if the identity file is missing, or a watched name no longer leads to the same file. */
+    /** Throws if the identity file is missing, or a watched file was deleted or replaced. */
     void check() throws IOException {
         if (disk.fileKey(identityFile).isEmpty()) {
             return; // this disk cannot identify files

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The making of a store. All files are made aside and forced; then one rename, that of the identity, turns the directory
- * into a store; then the others get their names. A crash before the rename leaves no store, a crash after it a store that
- * the next opening {@linkplain #finish finishes}.
+ * Creates a single-group store atomically. All files are first written and synced under temporary names. Renaming the
+ * identity file then commits the creation, and the other files are renamed after it. A crash before that rename leaves
+ * no store; after it, the next startup {@linkplain #finish finishes} the creation.
  */
 final class Founding {
 
@@ -22,10 +22,11 @@ final class Founding {
     }
 
     /**
-     * What a store begins with.
+     * The initial state of a store.
      *
      * @param hardState term and vote
-     * @param base the log begins after this; a snapshot that covers it was made aside before
+     * @param base the position before the first entry; a snapshot that covers it must already exist under its temporary
+     *     name
      */
     record Beginning(HardState hardState, LogPosition base) {
 
@@ -44,8 +45,8 @@ final class Founding {
     }
 
     /**
-     * Gives the other files of a store their names if they do not have them yet. Whoever finds one of them must find the
-     * identity, whose name may so far be only in the memory of the operating system, so that one is made durable first.
+     * Renames the files that still have temporary names. The identity's name is made durable first, because store files
+     * without an identity count as corruption.
      */
     void finish(List<String> files) throws IOException {
         List<String> nameless = nameless(files);
@@ -58,7 +59,7 @@ final class Founding {
         disk.syncDirectory();
     }
 
-    /** What the files are to be called that were made aside and have no name yet. */
+    /** The final names of the files that an interrupted creation left under temporary names. */
     static List<String> nameless(List<String> files) {
         Stream<String> snapshot = files.stream()
                 .filter(name -> name.endsWith(FileNames.NEW))

@@ -21,7 +21,7 @@ final class GroupDirectories {
     Disk of(int group) {
         Disk directory = disk.directory(SharedNames.directory(group));
         if (directory instanceof NamingDisk named && named.disk() instanceof PrefixedDisk flat) {
-            // It syncs the shared directory, which no group can rely on after a failure.
+            // An emulated subdirectory syncs the shared directory, so a failed sync must fail every group.
             return new PrefixedDisk(disk, flat.prefix(), latch::fail);
         }
         return directory;
@@ -41,7 +41,7 @@ final class GroupDirectories {
             try {
                 of(group).createDirectory();
             } catch (IOException e) {
-                // If the directory is there, the sync failed, and a second one could falsely succeed.
+                // If the directory exists, it was the sync that failed, and a second one could falsely succeed.
                 throw disk.isFull(e) && !disk.list().contains(SharedNames.directory(group))
                         ? new NoRoomException(e)
                         : e;

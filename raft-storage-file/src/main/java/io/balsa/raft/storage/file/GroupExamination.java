@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one group of a shared store with the code that startup uses, and changes nothing. For one thread. */
+/** Reads one group of a shared store with the code that startup uses, and changes nothing. Not thread-safe. */
 final class GroupExamination {
 
     private final InspectedDisk disk;

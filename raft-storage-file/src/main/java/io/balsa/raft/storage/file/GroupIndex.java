@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one group's live entries are in the shared log. It exists while the group is stored, open or not. Thread-safe; no method
- * does I/O. The group's epoch changes only under this lock, together with the runs.
+ * The locations of one group's live entries in the shared log. The index exists while the group is stored, open or not.
+ * Thread-safe; no method does I/O. The group's epoch changes only under this lock, together with the runs.
  */
 final class GroupIndex {
 
@@ -94,8 +94,9 @@ final class GroupIndex {
     }
 
     /**
-     * Drops the run with this entry and all later ones, and notes how far the log reached. No record is needed: until the next
-     * append truncates them, recovery stops at the same corruption, or at the gap that its collection leaves.
+     * Drops the run with this entry and all later ones, and records in the catalog how far the log reached. No log
+     * record is needed: until the next append truncates these runs, recovery stops at the same corruption, or at the
+     * gap that remains once the corrupt record is collected.
      */
     synchronized void truncateCorrupt(long index) {
         LogPosition last = runs.get(runs.size() - 1).lastPosition();
@@ -120,7 +121,10 @@ final class GroupIndex {
         }
     }
 
-    /** The log must be synced: otherwise a crash could join this base to entries that were since replaced. */
+    /**
+     * Copies the base to the catalog. The log must be synced first, or a crash could pair this base with replaced
+     * entries.
+     */
     synchronized void recordBase() {
         LogPosition current = base;
         if (!catalog.entry(id).base().equals(current)) {
@@ -152,7 +156,7 @@ final class GroupIndex {
         return found;
     }
 
-    /** The first run in this segment from the one that holds {@code index} on. */
+    /** The first run in this segment that holds {@code index} or a later entry. */
     synchronized Optional<Movable> nextIn(int segment, long index) {
         for (int row = rowOf(index); row < runs.size(); row++) {
             WalRun run = runs.get(row);
@@ -173,7 +177,10 @@ final class GroupIndex {
         }
     }
 
-    /** Notes that a run could not be read. Returns false if it has moved or died, which explains that. */
+    /**
+     * Records that a run could not be read. Returns false if the run was moved or dropped meanwhile, which is not
+     * corruption.
+     */
     synchronized boolean markCorrupt(WalRun run) {
         boolean live = isLive(run);
         if (live && corrupt().filter(known -> known.first() > run.first()).isEmpty()) {

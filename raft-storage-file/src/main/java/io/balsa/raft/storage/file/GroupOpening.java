@@ -68,7 +68,10 @@ final class GroupOpening {
         return snapshots.published();
     }
 
-    /** Drops a log that no snapshot connects to, and truncates one in which corruption was found since the host started. */
+    /**
+     * Repairs corruption. Drops the whole log if no snapshot reaches its start, and otherwise truncates it at a corrupt
+     * run that was found since the host started.
+     */
     private void repair() throws IOException {
         if (index.corrupt().isPresent() && index.has(covered())) {
             index.compact(covered().index());
@@ -108,7 +111,7 @@ final class GroupOpening {
                         + baseIndex + ", and no intact snapshot covers that entry"));
     }
 
-    /** The index knows only the last corrupt run that a reader came across. */
+    /** Searches for the first corrupt run, because the index records only the last one that a reader found. */
     private long firstUnreadable() {
         long known = index.corrupt().map(WalRun::first).orElseGet(index::lastIndex);
         long next = index.baseIndex() + 1;
@@ -123,7 +126,10 @@ final class GroupOpening {
         return next;
     }
 
-    /** Records the decision together with the dropped log, so that the next opening finishes an interrupted call. */
+    /**
+     * Discards the log and the snapshots. The catalog records the decision first, so the next opening finishes the job
+     * after a crash.
+     */
     private void discard() throws IOException {
         LogPosition last = index.log().last();
         store.catalog.commit(index.update(entry ->
@@ -184,7 +190,10 @@ final class GroupOpening {
         return !index.log().last().isAtLeastAsUpToDateAs(entry().promised());
     }
 
-    /** A log under repair had other voters, but may have lost the entry that names them. */
+    /**
+     * Whether this node is the only voter. A log under repair had other voters, but may have lost the entry that names
+     * them.
+     */
     private boolean isAlone() throws IOException {
         return !isRepairing() && index.log().isAlone(store.segments, entry().owner(), snapshots.newest());
     }

@@ -235,7 +235,10 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         recordSnapshot(covered);
     }
 
-    /** Saves the next opening a directory sync. Nothing waits for this to become durable. */
+    /**
+     * Records that this snapshot's name is durable, which saves the next opening a directory sync. The record is not
+     * synced here.
+     */
     private void recordSnapshot(long index) {
         if (index > store.catalog.entry(id).syncedSnapshot()) {
             store.catalog.update(id, entry -> entry.withSyncedSnapshot(index));
@@ -271,7 +274,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         store.suspects.add(id);
     }
 
-    /** A read error may have been transient. */
+    /** Clears an earlier finding, whose read error may have been transient. */
     void onIntactSnapshot() {
         corruptSnapshot = null;
     }

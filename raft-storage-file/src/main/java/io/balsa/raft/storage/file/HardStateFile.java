@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Term and vote, in two slots: a write goes to the slot that holds the older state, so the newer one stays whole whatever
- * becomes of the write. Each slot is a block of its own. After the {@linkplain FileStamp stamp}:
+ * Stores term and vote in two slots, each in its own disk block. A write goes to the slot with the older state, so a
+ * torn write leaves the newer state intact. After the {@linkplain FileStamp stamp}, a slot holds:
  *
  * <pre>
- *  96  u64  version: 1 when the store is made, one more with each change of term or vote
+ *  96  u64  version: starts at 1 and increases with each change of term or vote
  * 104  u64  current term
  * 112  u64  id of the node voted for, 0 if none
  * 120  u64  global offset up to which the log was durable when this was written
  * </pre>
  *
- * <p>Both slots are written when the store is made, so that one of them is always whole. Every record of the log names the
- * version that was durable before it, so a newer one that is lost is missed.
+ * <p>Both slots are written when the store is created. Every log record carries the version that was durable before it,
+ * so recovery detects the loss of the newer slot.
  */
 final class HardStateFile implements Closeable {
 
-    /** Distance of the slots: what a disk tears or loses together does not hold both. */
+    /** Keeps the slots in separate disk blocks, so that one torn or lost block cannot destroy both. */
     static final int SLOT_DISTANCE = 4096;
 
     static final int SLOT_BYTES = 128;
@@ -54,7 +54,7 @@ final class HardStateFile implements Closeable {
         this.logSynced = slots.stream().mapToLong(Slot::logSynced).max().orElseThrow();
     }
 
-    /** Makes the file of a new store, aside. */
+    /** Writes the file of a new store under its temporary name. */
     static void prepare(Disk disk, NodeIdentity identity, HardState state) throws IOException {
         ByteBuffer contents = ByteBuffer.allocate(FILE_BYTES);
         for (int place = 0; place < 2; place++) {
@@ -64,7 +64,7 @@ final class HardStateFile implements Closeable {
         NewFile.prepare(disk, FileNames.HARD_STATE, contents, FILE_BYTES).close();
     }
 
-    /** Opens the file and finds the newest state in it. Changes nothing. */
+    /** Opens the file and reads the newest state. Writes nothing. */
     static HardStateFile open(Disk disk, NodeIdentity identity) throws IOException {
         DiskFile file = disk.open(FileNames.HARD_STATE);
         boolean opened = false;
@@ -93,41 +93,42 @@ final class HardStateFile implements Closeable {
         }
     }
 
-    /** Term and vote. */
     HardState state() {
         return newest.state;
     }
 
-    /** How often term or vote were written since the store was made, and one. */
+    /** Starts at 1 and increases with each change of term or vote. */
     long version() {
         return newest.version;
     }
 
-    /** Whether only one slot was whole when the file was opened. */
+    /** Whether only one slot was intact when the file was opened. */
     boolean isSlotLost() {
         return slotLost;
     }
 
-    /** Up to where the log was durable when the file was opened or repaired, as far as this file knows. */
+    /** The log offset that the file recorded as durable when it was opened or repaired. */
     long logSynced() {
         return logSynced;
     }
 
     /**
-     * Makes sure that the newest state is durable in both slots, by writing both. What was found there proves nothing, even
-     * if both have the same: either may be there only because the operating system remembers a write that never reached the
-     * disk, after a sync that failed, of a change, of a repair or of the copy that a close makes. The next change would then
-     * go to the slot that alone is durable.
+     * Makes the newest state durable in both slots by rewriting them, even if they look equal. After a failed sync,
+     * either slot may have been read from the page cache without being on disk, and the next change could then
+     * overwrite the only durable one.
      */
     void repair() throws IOException {
         repair(newest.logSynced);
     }
 
-    /** Does the same, and notes in both slots that the log is durable only up to here: what was behind is lost. */
+    /**
+     * Like {@link #repair()}, but also records that the log is durable only up to this offset, because the rest is
+     * lost.
+     */
     void repair(long durableLog) throws IOException {
         logSynced = durableLog;
         newest = new Slot(newest.place, newest.version, newest.state, durableLog);
-        write(newest); // where it is: until this is durable, the other slot may be all that the disk has
+        write(newest); // in place and first: the other slot may hold the only durable copy
         replaceOlder(newest.version, newest.state, durableLog);
     }
 
@@ -136,7 +137,7 @@ final class HardStateFile implements Closeable {
         replaceOlder(newest.version + 1, state, durableLog);
     }
 
-    /** Notes where the log ends, so that a log that is cut short is missed, and gives term and vote a second copy. */
+    /** Records the end of the log, so that a truncated log is detected, and copies term and vote to the other slot. */
     void writeClosed(long durableLog) throws IOException {
         replaceOlder(newest.version, newest.state, durableLog);
     }

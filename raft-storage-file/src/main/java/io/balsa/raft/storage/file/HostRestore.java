@@ -52,7 +52,7 @@ final class HostRestore {
         }
     }
 
-    /** Refuses a store that has anything but what an earlier call with the same arguments wrote. */
+    /** Counts the finished groups. Throws if the store holds data that this restore would not have written. */
     private int countRestored(SharedStore store) {
         int done = 0;
         for (int group : store.catalog.groups(any -> true)) {

@@ -12,20 +12,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file that makes a directory a store: whose it is, and the membership that the cluster began with. Only its format
- * ever changes. After the {@linkplain FileStamp stamp} come the length of the membership (u32) and {@link
- * Membership#encode its encoding}.
+ * The file that makes a directory a store. It holds the owner and the initial membership, and only its format version
+ * ever changes. After the {@linkplain FileStamp stamp} come the length of the membership (u32) and
+ * {@link Membership#encode its encoding}.
  */
 record IdentityFile(NodeIdentity identity, Membership founding, int format) {
 
-    // Far more than the largest membership needs; a bound, so that a damaged directory cannot exhaust the memory.
+    // Far more than any membership needs, so that a corrupt file size cannot exhaust the memory.
     private static final int MAX_BYTES = 128 * 1024 * 1024;
 
     IdentityFile(NodeIdentity identity, Membership founding) {
         this(identity, founding, FileStamp.FORMAT);
     }
 
-    /** Whether the latest membership among these entries, the snapshot and the initial one has no voter but the owner. */
+    /**
+     * Whether the owner is the only voter in the latest membership: that of these entries, else the snapshot's, else
+     * the initial one.
+     */
     boolean isSoleVoter(List<LogEntry> memberships, Optional<SnapshotInfo> snapshot) {
         long covered = snapshot.map(SnapshotInfo::index).orElse(0L);
         Membership latest = memberships.stream()
@@ -60,7 +63,7 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
         return FileStamp.seal(block.putInt(membership.length).put(membership));
     }
 
-    /** Reads the file, and makes sure that it is whole and of our format. */
+    /** Reads the file, and throws unless it is intact and has a single-group format that this release supports. */
     static IdentityFile read(Disk disk) throws IOException {
         ByteBuffer block;
         try (DiskFile file = disk.open(FileNames.IDENTITY)) {
@@ -93,7 +96,7 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
         }
     }
 
-    /** Makes sure that the store belongs to the server that asks. */
+    /** Throws unless the store belongs to this cluster and node. */
     void requireOwner(Disk disk, NodeIdentity asking) {
         requireOwner(disk, identity, asking);
     }

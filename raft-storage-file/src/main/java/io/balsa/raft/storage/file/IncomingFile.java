@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
-/** One non-empty file of a file set that is being received. It uses what is on disk before it needs bytes. For one thread. */
+/**
+ * One non-empty file of a file set that is being received. Blocks that are already on disk are reused; the sender
+ * supplies the rest. Not thread-safe.
+ */
 final class IncomingFile implements Closeable {
 
     private enum Source {

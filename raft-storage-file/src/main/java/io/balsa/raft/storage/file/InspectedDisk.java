@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * A disk as the next start of a server would find it: files of a store whose making a crash cut short are seen under the
- * names that the start would give them. Refuses to change anything, and counts what is read. For one thread.
+ * A read-only view of a store as the next startup would see it: files that an interrupted creation left under temporary
+ * names appear under their final names. Counts the bytes read. Not thread-safe.
  */
 final class InspectedDisk implements Disk {
 
@@ -18,18 +18,20 @@ final class InspectedDisk implements Disk {
     private final List<String> nameless;
     private LongConsumer counter = bytes -> {};
 
-    /** That disk, which is not touched before {@link #list} or {@link #open} is called, and its files that have no name. */
+    /**
+     * Wraps a disk without accessing it. The list holds the final names of the files that still have temporary ones.
+     */
     InspectedDisk(Disk disk, List<String> nameless) {
         this.disk = disk;
         this.nameless = List.copyOf(nameless);
     }
 
-    /** From now on tells {@code counter} how many bytes each read has got. */
+    /** Reports the size of each later read to {@code counter}. */
     void countWith(LongConsumer counter) {
         this.counter = counter;
     }
 
-    /** What is thrown at whoever tries to change a store that is looked at: a fault of ours, never of the disk. */
+    /** The exception for a write during an inspection, which is a bug in this library. */
     static UnsupportedOperationException refused() {
         return new UnsupportedOperationException("a store inspection is read-only");
     }

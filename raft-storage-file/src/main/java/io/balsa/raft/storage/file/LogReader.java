@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Reads runs back, through file handles of its own: a thread that is interrupted in a read loses the handle that it reads
- * with, and this must not be the one that the log is written with.
+ * Reads runs from the log. It has its own file handles, because an interrupt closes the handle of the reading thread,
+ * and the writer's must stay open.
  *
- * <p>Safe for use by several threads; one reads at a time.
+ * <p>Thread-safe; reads are serialized.
  */
 final class LogReader implements Closeable {
 
@@ -28,7 +28,7 @@ final class LogReader implements Closeable {
     private final NodeIdentity identity;
     private final TreeSet<Long> bases = new TreeSet<>();
 
-    // The one that was used longest ago comes first.
+    // In least-recently-used order.
     private final Map<Long, DiskFile> openFiles = new LinkedHashMap<>(MAX_OPEN_FILES, 0.75f, true);
     private boolean closed;
 
@@ -38,7 +38,7 @@ final class LogReader implements Closeable {
         segments.forEach(segment -> bases.add(segment.base()));
     }
 
-    /** The offsets at which the segments begin that nobody writes to any more. */
+    /** The base offsets of all segments except the active one. */
     synchronized List<Long> finishedSegments() {
         return bases.isEmpty() ? List.of() : List.copyOf(bases.headSet(bases.last()));
     }
@@ -47,7 +47,7 @@ final class LogReader implements Closeable {
         return bases.contains(base);
     }
 
-    /** The offset at which the segment after this one begins, if there is one. */
+    /** The base offset of the next segment, if there is one. */
     synchronized Optional<Long> segmentAfter(long base) {
         return Optional.ofNullable(bases.higher(base));
     }
@@ -69,7 +69,7 @@ final class LogReader implements Closeable {
         }
     }
 
-    /** Reads these pieces and checks them. */
+    /** Reads and verifies these ranges of entries. */
     List<EntryRun> read(List<RunIndex.Piece> pieces) throws IOException {
         List<EntryRun> runs = new ArrayList<>(pieces.size());
         for (RunIndex.Piece piece : pieces) {

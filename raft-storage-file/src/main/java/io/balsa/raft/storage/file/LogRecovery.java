@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replays the log, finds its end, and decides whether the end is what a crash leaves behind or damage. Changes nothing.
+ * Replays the log, finds its end, and decides whether that end is a torn tail or corruption. Writes nothing.
  *
- * <p>The log ends before the first record that is not whole. If anything sound, be it a record behind that point or the
- * hard state, names an offset behind it as durable, then something durable was lost: that is corruption. Else the rest was
- * being written when the server crashed, and nobody was ever told that it was there.
+ * <p>The log ends before the first invalid record. If the hard state or any intact record header, even a later one,
+ * shows that a higher offset was durable, then synced data is lost and the log is corrupt. Otherwise the rest was being
+ * written during a crash and was never acknowledged.
  *
- * <p>If it is corruption, {@link #remains} tells what is left all the same.
+ * <p>After corruption, {@link #remains} returns the part that is still usable.
  */
 final class LogRecovery {
 
@@ -26,9 +26,9 @@ final class LogRecovery {
     private final LogSummary summary = new LogSummary();
     private final SegmentScan.Memory memory = new SegmentScan.Memory();
     private final List<SegmentHeader> entered =
-            new ArrayList<>(); // the segments that were replayed, to the end or in part
-    private boolean complete; // nothing of it is lost
-    private boolean continued; // the last record says that the log goes on in the next segment
+            new ArrayList<>(); // the segments replayed, fully or in part
+    private boolean complete; // the log was replayed without corruption
+    private boolean continued; // the last record leads to the next segment
     private long end;
     private long endOfRemains;
     private int chain;
@@ -39,7 +39,7 @@ final class LogRecovery {
     private boolean closed;
     private boolean unreadableEnd; // the record at the end may have been acknowledged, so it is no torn write
 
-    /** A recovery of this store's log, which the hard state says was durable up to {@code synced}. */
+    /** Prepares the recovery of a log that, according to the hard state, was durable up to {@code synced}. */
     LogRecovery(Disk disk, NodeIdentity identity, long synced) {
         this.disk = disk;
         this.identity = identity;
@@ -85,8 +85,8 @@ final class LogRecovery {
     }
 
     /**
-     * What is left of a log after {@link #recover} has replayed it, up to the damage if there is any: all of it if it is only a
-     * snapshot that is damaged. Changes nothing.
+     * The log up to the corruption that {@link #recover} found, or all of it if only a snapshot is corrupt. Writes
+     * nothing.
      */
     LogRemains remains(List<String> files) throws IOException {
         if (complete) {
@@ -123,15 +123,15 @@ final class LogRecovery {
     }
 
     /**
-     * What was replayed, also if there was damage in the end: all before it.
+     * The replayed part of the log, up to any corruption.
      *
-     * @param index where the runs stand
-     * @param summary what they amount to
-     * @param tally what was seen on the way
+     * @param index the locations of the runs
+     * @param summary the positions, terms and memberships
+     * @param tally the statistics of the replay
      */
     record Replayed(RunIndex index, LogSummary summary, RecoveredLog.Tally tally) {}
 
-    /** What {@link #recover} has replayed, whether it returned or threw. */
+    /** The part that {@link #recover} has replayed, whether it returned or threw. */
     Replayed replayed() {
         return new Replayed(index, summary, new RecoveredLog.Tally(runs, runsBehind, closed));
     }
@@ -148,7 +148,7 @@ final class LogRecovery {
         return header;
     }
 
-    /** The log begins with the first segment that is there: whether it may is for a snapshot to say. */
+    /** Starts at the oldest existing segment. The caller checks that a snapshot covers everything before it. */
     private void beginWith(SegmentHeader first) {
         entered.add(first);
         end = first.base();
@@ -156,7 +156,10 @@ final class LogRecovery {
         restartAfter(first.before());
     }
 
-    /** A segment that does not go on after the last entry begins the log anew: a snapshot took the place of what was. */
+    /**
+     * Enters the next segment. If it does not follow the last entry, a snapshot has replaced the log, which restarts
+     * here.
+     */
     private void goOnIn(SegmentHeader segment) {
         entered.add(segment);
         continued = false;
@@ -170,7 +173,7 @@ final class LogRecovery {
         index.restartAfter(position.index());
     }
 
-    /** The log goes on at this offset: the segment that it goes on in must be there. */
+    /** Reads the header of the segment that a CONTINUED record leads to, which must exist. */
     private SegmentHeader requireSegmentAt(long base, List<String> names) throws IOException {
         String name = FileNames.segment(base);
         if (!names.contains(name)) {
@@ -183,7 +186,9 @@ final class LogRecovery {
         return segment;
     }
 
-    /** Replays a segment up to its end, or up to the first record that is not whole; true if the log goes on after it. */
+    /**
+     * Replays a segment up to its end or its first invalid record. Returns whether the log continues in the next one.
+     */
     private boolean replay(SegmentHeader segment) throws IOException {
         try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
             end = segment.base() + SegmentHeader.BYTES;
@@ -242,7 +247,9 @@ final class LogRecovery {
         observe(header);
     }
 
-    /** Whatever becomes of a record: what its header says was durable before it was written. */
+    /**
+     * Records which log offset and hard-state version a header shows to be durable, even if its record is then dropped.
+     */
     private void observe(RecordHeader header) {
         synced = Math.max(synced, header.synced());
         hardStateVersion = Math.max(hardStateVersion, header.hardStateVersion());
@@ -259,7 +266,8 @@ final class LogRecovery {
                     end - active.base(),
                     "the log ends here, but at least " + (synced - end) + " more bytes were durable");
         }
-        // A crash leaves one at most: a segment is begun only when the one before it has its last record.
+        // A crash leaves at most one unused segment, because the next is created only when the previous one is
+        // complete.
         if (unused.size() > 1) {
             throw damaged(file, end - active.base(), "the log ends here, but later segments exist");
         }

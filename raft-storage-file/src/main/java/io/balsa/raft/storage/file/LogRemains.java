@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is left of a damaged log.
+ * The usable part of a corrupt log.
  *
- * @param sound the log up to the damage; without segments if not even the beginning of it is left
- * @param continued the sound part ends with the mark that the log goes on in a next segment, which is damaged or missing
- * @param later the files of segments that no longer belong to the log, in the order of their offsets
- * @param last the last entry that the log had before it was damaged; empty if nobody can tell
+ * @param sound the log up to the corruption; it has no segments if the first header is lost
+ * @param continued whether that part ends with a CONTINUED record, whose segment is corrupt or missing
+ * @param later the segment files beyond the corruption, in offset order
+ * @param last the log's last entry before it was corrupted; empty if unknown
  */
 record LogRemains(RecoveredLog sound, boolean continued, List<String> later, Optional<LogPosition> last) {
 

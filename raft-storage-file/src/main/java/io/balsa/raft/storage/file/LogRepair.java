@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Does what a crash left to do, before the log is written to again. After a clean close there is nothing to do. May itself
- * be interrupted by a crash at any point, and done again.
+ * Cleans up the end of the log after a crash, before the first append: deletes unused segments, clears the torn tail
+ * and makes the recovered records durable. After a clean close it changes nothing. It can be repeated after another
+ * crash.
  */
 final class LogRepair {
 
@@ -55,12 +56,11 @@ final class LogRepair {
         }
     }
 
-    /** How much was written once more. */
     long rewrittenBytes() {
         return rewrittenBytes;
     }
 
-    /** How far behind the end of the log there was something. */
+    /** The length of the torn tail that was cleared. */
     long cutBytes() {
         return cutBytes;
     }
@@ -70,8 +70,8 @@ final class LogRepair {
     }
 
     /**
-     * Writes what was found beyond the last offset known to be durable once more, as it is: it may have been found only
-     * because the system remembers a write that failed to reach the disk, and would then not be forced again.
+     * Rewrites recovered bytes that are not known to be durable. After a failed sync they may exist only in the page
+     * cache, marked clean, where no later sync would write them.
      */
     private boolean rewrite(DiskFile file, long from, long to) throws IOException {
         for (long at = from; at < to; at += BLOCK_BYTES) {
@@ -82,7 +82,7 @@ final class LogRepair {
         return from < to;
     }
 
-    /** Fills what is left behind the end with zeros, so that nothing of it can look like a record later on. */
+    /** Zeroes the torn tail, so that a later recovery cannot mistake any of it for a record. */
     private boolean clear(DiskFile file, long from) throws IOException {
         long size = Math.min(file.size(), log.endOfRemains() - log.active().base());
         int blockBytes = (int) Math.max(0, Math.min(BLOCK_BYTES, size - from));
@@ -106,7 +106,7 @@ final class LogRepair {
         return cutBytes > 0;
     }
 
-    /** Up to where it is not zero. */
+    /** The length without trailing zeros. */
     private static int lengthOf(ByteBuffer found) {
         int length = found.limit();
         while (length > 0 && found.get(length - 1) == 0) {

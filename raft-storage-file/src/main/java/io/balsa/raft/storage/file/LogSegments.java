@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The files that the log consists of, the last of which is written to. For one thread. */
+/** The log's segment files. The last is the active one, which takes the appends. Not thread-safe. */
 final class LogSegments {
 
     private final Disk disk;
@@ -32,12 +32,11 @@ final class LogSegments {
         watch.watch(activeName());
     }
 
-    /** Files to write over. */
     SpareSegments spares() {
         return spares;
     }
 
-    /** The log goes on in this one. */
+    /** Makes this segment the active one. */
     void add(SegmentHeader segment) throws IOException {
         watch.forget(activeName());
         segments.add(segment);
@@ -50,8 +49,8 @@ final class LogSegments {
     }
 
     /**
-     * Lets go of the segments that have nothing but entries up to this index, from the oldest on; never of the last one. Nobody
-     * reads them any more when their files are touched.
+     * Removes the oldest segments whose entries all lie at or below this index, but never the active one. Readers lose
+     * access to a segment before its file is deleted or reused.
      */
     void compact(long upTo) throws IOException {
         int kept = 0;
@@ -73,7 +72,7 @@ final class LogSegments {
         old.clear();
     }
 
-    /** One name is gone for good before the next goes, so a crash leaves no gap: at worst the last one is still there. */
+    /** Deletes or recycles a segment. The previous removal is made durable first, so that a crash leaves no gap. */
     private void letGoOf(String segment) throws IOException {
         if (nameUnsynced) {
             disk.syncDirectory();

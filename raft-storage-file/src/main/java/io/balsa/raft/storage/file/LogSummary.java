@@ -7,7 +7,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a server must know about its log to go on, gathered run by run while the log is replayed. */
+/** The positions, term starts and memberships that a node needs at startup, collected while the log is replayed. */
 final class LogSummary {
 
     private final List<LogPosition> termStarts = new ArrayList<>();
@@ -15,7 +15,7 @@ final class LogSummary {
     private LogPosition base = LogPosition.ZERO;
     private LogPosition last = LogPosition.ZERO;
 
-    /** Forgets everything: the log goes on after this position. */
+    /** Empties the summary; the log now begins after this position. */
     void restartAfter(LogPosition position) {
         termStarts.clear();
         memberships.clear();
@@ -23,7 +23,7 @@ final class LogSummary {
         last = position;
     }
 
-    /** Adds a run; forgets all from its first entry on. */
+    /** Adds a run, which replaces all entries from its first index on. */
     void add(EntryRun run) {
         while (!termStarts.isEmpty() && termStarts.get(termStarts.size() - 1).index() >= run.firstIndex()) {
             termStarts.remove(termStarts.size() - 1);
@@ -32,8 +32,7 @@ final class LogSummary {
             memberships.remove(memberships.size() - 1);
         }
         if (run.firstIndex() <= base.index()) {
-            // What the log once began after was replaced later on: it begins after the first entry that is known for
-            // good.
+            // This run replaced the base entry, whose term is now unknown, so the run's first entry becomes the base.
             base = new LogPosition(run.firstIndex(), run.term());
         }
         long first = Math.max(run.firstIndex(), base.index() + 1);

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes records at the end of the log. Records are gathered in a buffer outside the heap and written together when it is
- * full or a sync is due, so a batch is one write and one force. For one thread.
+ * Appends records to the log. They are staged in a direct buffer and written when it is full or a sync is due, so a
+ * batch costs one write and one sync. Not thread-safe.
  */
 final class LogWriter implements Closeable {
 
@@ -31,14 +31,14 @@ final class LogWriter implements Closeable {
 
     private DiskFile file;
     private long base; // of the active segment
-    private long written; // position in the file up to which it was written
+    private long written; // the file position of the next write
     private long allocated; // size of the file
     private boolean unforced;
     private int chain;
     private long synced; // global offset
     private LogPosition last;
 
-    /** A writer that goes on where the recovered log ends. */
+    /** Creates a writer that appends at the end of the recovered log. */
     LogWriter(Disk disk, NodeIdentity identity, long segmentBytes, RecoveredLog log, LogSegments segments)
             throws IOException {
         this.disk = disk;
@@ -75,7 +75,7 @@ final class LogWriter implements Closeable {
         return synced;
     }
 
-    /** Whether the reserve is there, or can be made: room for what is under way, should there be no other. */
+    /** Whether the reserve files exist or can be created. They let writes in flight finish on a full disk. */
     boolean hasRoom() throws IOException {
         boolean room = makeReserves();
         while (!room && spares.giveUp()) {
@@ -88,16 +88,15 @@ final class LogWriter implements Closeable {
         return forElections.make() && reserve.make();
     }
 
-    /** Releases some space for a snapshot, and returns whether there was any. For any thread. */
+    /** Releases some space for a snapshot, and returns whether there was any. Any thread may call it. */
     boolean lendSpace() throws IOException {
         return spares.giveUp() || reserve.lend();
     }
 
     /**
-     * Adds a run behind all others. What is taken has its place on the disk already, and so has the mark that may have to
-     * follow it.
+     * Appends a run. Disk space is allocated first, for the run and for a CONTINUED or CLOSED record after it.
      *
-     * @throws NoRoomException if there is no place; the log is as before
+     * @throws NoRoomException if the disk is full; the log is unchanged
      */
     void append(EntryRun run, long hardStateVersion) throws IOException {
         try {
@@ -142,9 +141,9 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Notes durably that the log ends here in good order.
+     * Durably appends the CLOSED record of a clean shutdown.
      *
-     * @throws NoRoomException if there is no place for that; all records are durable
+     * @throws NoRoomException if the disk is too full for it; all earlier records are durable
      */
     void markClosed(long hardStateVersion) throws IOException {
         spares.giveUpAll();
@@ -156,9 +155,9 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Drops all entries; the log goes on after this position. Durable when this returns.
+     * Durably drops all entries, so that the log begins after this position.
      *
-     * @throws NoRoomException if there is no place; the log is as before
+     * @throws NoRoomException if the disk is full; the log is unchanged
      */
     void restartAfter(LogPosition position, long hardStateVersion) throws IOException {
         continueInNextSegment(position, hardStateVersion);
@@ -167,14 +166,15 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * The next segment is durable before the mark that leads to it, and the mark before anything is written there. So a
-     * mark that leads nowhere is damage, and so is a segment with records that no mark leads to.
+     * Starts the next segment. The segment is made durable, then the CONTINUED record that leads to it, and only then
+     * is it written to. Recovery can therefore treat a CONTINUED record without its segment as corruption, and likewise
+     * records in a segment that no such record leads to.
      *
-     * @throws NoRoomException if there is no place for both; the log is as before
+     * @throws NoRoomException if the disk is too full for the segment and the record; the log is unchanged
      */
     private void continueInNextSegment(LogPosition before, long hardStateVersion) throws IOException {
         sync();
-        makeRoom(0); // a closed log has used up the place of the mark
+        makeRoom(0); // a CLOSED record may have used the space kept for this one
         RecordHeader mark = mark(RecordKind.CONTINUED, hardStateVersion);
         int nextChain = RecordHeader.chainValueOf(mark.encode(headerBytes, checksum));
         SegmentHeader header = new SegmentHeader(identity, end() + mark.recordBytes(), before, nextChain);
@@ -198,7 +198,7 @@ final class LogWriter implements Closeable {
         synced = end();
     }
 
-    /** The next segment, aside: the last thing that can fail for lack of room. */
+    /** Creates the next segment under its temporary name. No later step can fail for lack of space. */
     private DiskFile prepare(String name, SegmentHeader header) throws IOException {
         while (true) {
             try {
@@ -213,7 +213,7 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Lets the segment have room for a record of this size, and for a mark. */
+    /** Grows the segment to fit a record of this size and one record without a body. */
     private void makeRoom(long recordBytes) throws IOException {
         long needed = position() + recordBytes + RecordHeader.BYTES;
         while (needed > allocated) {
@@ -225,7 +225,7 @@ final class LogWriter implements Closeable {
                 if (!disk.isFull(e)) {
                     throw e;
                 }
-                file.truncate(allocated); // nothing was written there; others may need what little there is
+                file.truncate(allocated); // release the partial allocation, which other files may need
                 if (!giveUpRoom()) {
                     throw new NoRoomException(e);
                 }
@@ -233,7 +233,7 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Gives up what is kept for later, for what is under way; the reserve last. */
+    /** Releases a spare segment or, if none is left, the reserve. Returns whether there was either. */
     private boolean giveUpRoom() throws IOException {
         return spares.giveUp() || reserve.giveUp();
     }
@@ -276,7 +276,7 @@ final class LogWriter implements Closeable {
         staging.clear();
     }
 
-    /** Where the next record will stand in the file. */
+    /** The file position of the next record. */
     private long position() {
         return written + staging.position();
     }
@@ -287,6 +287,6 @@ final class LogWriter implements Closeable {
 
     @Override
     public void close() throws IOException {
-        file.close(); // the reserve stays, if nothing could be written any more; the next opening deletes it
+        file.close(); // after a failure the reserve file remains, and the next startup deletes it
     }
 }

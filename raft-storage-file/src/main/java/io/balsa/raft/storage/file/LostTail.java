@@ -5,18 +5,19 @@ import io.balsa.raft.storage.LogPosition;
 import java.util.Optional;
 
 /**
- * What a damaged log had behind the damage, as far as its records tell; they are shown in the order of their offsets. The last
- * entry of a log is that of its last run. It is known if there is a whole run behind the damage, and nothing stood behind that
- * of which anybody knows that it was durable. If there is none, what was there may be what was lost.
+ * Works out how far a corrupt log reached, from the records beyond the corruption, which it visits in offset order.
+ *
+ * <p>The last entry is known if an intact run follows the corruption, and nothing unaccounted for after that run is
+ * known to have been durable. Otherwise the last run may itself be lost.
  */
 final class LostTail implements SegmentScan.Visitor {
 
     private Optional<LogPosition> last = Optional.empty();
-    private long knownUpTo; // global offset up to which it was the last
+    private long knownUpTo; // no run follows "last" before this global offset
     private long synced;
     private long hardStateVersion;
 
-    /** Begins behind the sound part of the log, which says that everything was durable up to this global offset. */
+    /** Starts at the end of the intact prefix, which shows that the log was durable up to this global offset. */
     LostTail(long synced) {
         this.synced = synced;
     }
@@ -39,12 +40,12 @@ final class LostTail implements SegmentScan.Visitor {
         synced = Math.max(synced, offset);
     }
 
-    /** The last entry that the log had; empty if nobody can tell. */
+    /** The log's last entry before it was corrupted; empty if unknown. */
     Optional<LogPosition> last() {
         return knownUpTo >= synced ? last : Optional.empty();
     }
 
-    /** The newest version of term and vote that any of the records names. */
+    /** The highest hard-state version in the visited records. */
     long hardStateVersion() {
         return hardStateVersion;
     }

@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts a store whose log or snapshot is damaged in an order from which a leader can give it back what it lost: the log ends
- * before the damage, or begins anew after the newest sound snapshot, and a {@linkplain MendingFile file} says up to where it
- * reached. As long as that file is there, the server {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in
- * elections}. Nothing that was acknowledged is thrown away: what is taken out of the log is set aside, until the store is
- * whole again.
+ * Prepares a store with a corrupt log or snapshot for repair by a leader. The log is truncated at the corruption, or
+ * restarted after the newest intact snapshot, and a {@linkplain MendingFile marker} records how far it reached. Until
+ * it has caught up, the node {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in elections}.
+ * Removed data is set aside, and deleted only when the repair has ended.
  *
- * <p>May be interrupted by a crash at any point, and done again: what the log had promised is durable before it is touched.
+ * <p>It can be repeated after a crash at any point, because the marker is durable before the log is changed.
  */
 final class Mending {
 
@@ -43,11 +42,7 @@ final class Mending {
         return hardState.state().currentTerm();
     }
 
-    /**
-     * Up to where the store once reached, if it lost something since.
-     *
-     * @param last the last entry that it has now
-     */
+    /** The last position that the store held before it lost entries, or {@code last} if the log has caught up. */
     LogPosition promised(LogPosition last) {
         return earlier.map(MendingFile::promised)
                 .filter(promised -> !last.isAtLeastAsUpToDateAs(promised))
@@ -55,14 +50,14 @@ final class Mending {
     }
 
     /**
-     * Cuts the damage off.
+     * Removes the corrupt data from the log.
      *
-     * @param damage what is wrong
-     * @param remains what is left of the log
-     * @param newest the newest sound snapshot
-     * @return what was set aside
-     * @throws CorruptionException the damage itself, if there is nobody who could give back what is lost, or if that is more
-     *     than entries
+     * @param damage the corruption that recovery found
+     * @param remains the usable part of the log
+     * @param newest the newest intact snapshot
+     * @return the files that were set aside
+     * @throws CorruptionException the given one, if no other voter could supply the lost entries, or the latest term
+     *     and vote are lost too
      */
     List<String> mend(CorruptionException damage, LogRemains remains, Optional<SnapshotInfo> newest)
             throws IOException {
@@ -86,7 +81,7 @@ final class Mending {
     /**
      * Sets the intact log and all snapshots aside, unless no other voter could replace them.
      *
-     * @return what was set aside
+     * @return the files that were set aside
      */
     List<String> discard(LogSummary log, SnapshotInfo newest) throws IOException {
         if (isAlone(log, Optional.of(newest))) {
@@ -111,14 +106,16 @@ final class Mending {
         }
     }
 
-    /** Is told that a log which was being cut when the server crashed is in order, and is going to be written to. */
+    /**
+     * Marks as finished a truncation that a crash interrupted. Call it once the log has recovered, before any append.
+     */
     void finishEarlier() throws IOException {
         if (earlier.isPresent() && earlier.get().begun()) {
             finish(earlier.get());
         }
     }
 
-    /** Deletes what was kept while the store was mended, if it is whole again. */
+    /** Deletes the marker and the files that were set aside, once the log has caught up. */
     void tidy(LogPosition last) throws IOException {
         if (earlier.isPresent() && !last.isAtLeastAsUpToDateAs(earlier.get().promised())) {
             return;
@@ -131,8 +128,8 @@ final class Mending {
     }
 
     /**
-     * While an earlier cut was not finished, nothing was written since, so what was promised then is all. Else the store may
-     * have promised what it promised then, or what it had now.
+     * The position for the marker. If an earlier truncation is unfinished, nothing was appended since, so its position
+     * stands. Otherwise the more up-to-date of the earlier position and the log's last entry applies.
      */
     private LogPosition promisedBy(LogRemains remains) {
         LogPosition known = remains.last().orElse(MendingFile.anythingOf(currentTerm()));
@@ -141,7 +138,7 @@ final class Mending {
                 .orElse(known);
     }
 
-    /** Whether no other server can ever lead the cluster, as far as this one knows. */
+    /** Whether this node is the only voter, according to the data that is left. */
     private boolean isAlone(LogSummary log, Optional<SnapshotInfo> newest) {
         LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
@@ -163,9 +160,10 @@ final class Mending {
     }
 
     /**
-     * The new log begins at an offset that the old one never reached, so no record of that can be taken for one of its own.
+     * Replaces the log with an empty one. It begins at an offset that the old log never reached, so that no old record
+     * can pass for a new one.
      *
-     * @param after the last entry of the newest sound snapshot
+     * @param after the last entry of the newest intact snapshot
      */
     private void beginAnew(LogPosition after) throws IOException {
         List<String> segments =
@@ -226,7 +224,10 @@ final class Mending {
         setAside.add(copy);
     }
 
-    /** What was set aside before a crash interrupted this is not replaced by what the interrupted work has left. */
+    /**
+     * Whether an interrupted repair has already set this file aside. That copy is the original and must not be
+     * replaced.
+     */
     private boolean isKept(String name) throws IOException {
         return earlier.map(MendingFile::begun).orElse(false) && disk.list().contains(name + FileNames.DAMAGED);
     }

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file that says that the store has lost entries which others may count on, and up to where it had them. It is durable
- * before anything of the damaged log is touched, and stays until a leader has given the entries back. After the {@linkplain
- * FileStamp stamp}:
+ * The repair marker, which records that the store has lost acknowledged entries and how far its log reached. It is
+ * durable before the corrupt log is changed, and stays until a leader has replicated the entries again. After the
+ * {@linkplain FileStamp stamp}:
  *
  * <pre>
- *  96  u64  index of the last entry that the store had, 2^63-1 if nobody can tell
- * 104  u64  term of that entry, or the latest that it may be of
+ *  96  u64  index of the last entry before the loss; 2^63-1 if unknown
+ * 104  u64  term of that entry, or an upper bound
  * 112  u32  the phase
  * </pre>
  *
- * @param promised the last entry that the store had
+ * @param promised the last entry before the loss
  */
 record MendingFile(LogPosition promised, Phase phase) {
-    /** What is being done to the log. */
+    /** The operation in progress on the log. */
     enum Phase {
         WRITABLE,
         TRUNCATING,
@@ -37,16 +37,16 @@ record MendingFile(LogPosition promised, Phase phase) {
         return phase != Phase.WRITABLE;
     }
 
-    /** The position that a store may have promised of which nothing is known but its term: every entry of that term at least. */
+    /** The position to record if the former end of the log is unknown. It is ahead of every entry of this term. */
     static LogPosition anythingOf(long term) {
         return new LogPosition(Long.MAX_VALUE, term);
     }
 
     /**
-     * Reads the file, if it is there.
+     * Reads the marker, if there is one.
      *
-     * @param currentTerm the term of the store: a file that is damaged itself stands for anything up to that, and is to be
-     *     written anew before there is a later term
+     * @param currentTerm the store's term, which bounds the loss if the marker is itself corrupt. Such a marker must be
+     *     rewritten before the term increases
      */
     static Optional<MendingFile> read(Disk disk, NodeIdentity identity, long currentTerm) throws IOException {
         if (!disk.list().contains(FileNames.MENDING)) {
@@ -72,7 +72,7 @@ record MendingFile(LogPosition promised, Phase phase) {
         disk.syncDirectory();
     }
 
-    /** Deletes the file durably, if it is there. */
+    /** Deletes the marker durably, if there is one. */
     static void delete(Disk disk) throws IOException {
         if (disk.list().contains(FileNames.MENDING)) {
             disk.delete(FileNames.MENDING);

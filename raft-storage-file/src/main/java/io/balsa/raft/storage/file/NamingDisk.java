@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A disk whose failures name the file that they hit, which a channel's do not. */
+/** Adds the file name to a disk's exceptions, because those of a file channel lack it. */
 record NamingDisk(Disk disk) implements Disk {
 
     private interface Action<T> {

@@ -4,23 +4,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file that is made aside, under a name that means nothing, and gets its real name when it is whole and durable. So a
- * file with a real name is never half made, and if it is damaged, then it was damaged.
+ * Creates files atomically: a file is written and synced under a temporary name, then renamed. A crash therefore never
+ * leaves an incomplete file under its final name, and recovery can treat one as corruption.
  */
 final class NewFile {
 
     private NewFile() {}
 
     /**
-     * Makes the file aside and forces it; the caller renames it with {@link #publish}.
+     * Writes and syncs the file under its temporary name. The caller renames it with {@link #publish}.
      *
-     * @throws NoRoomException if there is no room for it; nothing of it is left
+     * @throws NoRoomException if the disk is full; the file is removed
      */
     static DiskFile prepare(Disk disk, String name, ByteBuffer contents, long size) throws IOException {
         return prepare(disk, create(disk, name), name, contents, size);
     }
 
-    /** Does the same with a file that is there aside already: what is behind {@code contents} stays. */
+    /** Like {@link #prepare}, for an existing temporary file. Its bytes beyond {@code contents} are kept. */
     static DiskFile overwrite(Disk disk, String name, ByteBuffer contents, long size) throws IOException {
         return prepare(disk, disk.open(name + FileNames.NEW), name, contents, size);
     }
@@ -58,7 +58,7 @@ final class NewFile {
         }
     }
 
-    /** Gives the file its real name; durable once the directory is synced. */
+    /** Gives the file its final name, which is durable once the directory is synced. */
     static void publish(Disk disk, String name) throws IOException {
         disk.rename(name + FileNames.NEW, name);
     }

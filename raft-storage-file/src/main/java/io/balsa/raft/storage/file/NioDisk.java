@@ -171,7 +171,7 @@ public final class NioDisk implements Disk {
         try {
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            return Long.MAX_VALUE; // then nobody knows, and it is taken for what it says it is
+            return Long.MAX_VALUE; // unknown, so only the error message decides
         }
     }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** An open file of the file system. */
+/** A {@link DiskFile} backed by a {@link FileChannel}. */
 final class NioDiskFile implements DiskFile {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 * 1024).asReadOnlyBuffer();
@@ -37,7 +37,7 @@ final class NioDiskFile implements DiskFile {
 
     @Override
     public void force() throws IOException {
-        // fdatasync: it includes the size, whenever the size is needed to read the contents.
+        // This is fdatasync, which also syncs a changed file size.
         channel.force(false);
     }
 

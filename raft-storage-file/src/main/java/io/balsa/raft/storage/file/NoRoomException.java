@@ -2,7 +2,7 @@ package io.balsa.raft.storage.file;
 
 import java.io.IOException;
 
-/** The disk is full; nothing was written of what should have been, or nothing that means anything. */
+/** The disk is full. The operation had no effect that recovery could see, so the store stays usable. */
 final class NoRoomException extends IOException {
 
     private static final long serialVersionUID = 1L;

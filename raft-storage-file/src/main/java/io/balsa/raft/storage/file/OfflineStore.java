@@ -111,7 +111,7 @@ public final class OfflineStore {
      * @param host the owner of the store, with the name of the host's cluster
      * @param address the host's peer address
      * @param snapshots the metadata returned by the exports, by group id
-     * @throws IllegalStateException if this object stands for one group
+     * @throws IllegalStateException if this object was created for a single group
      * @throws StorageException if the disk holds any other store, some contents do not match their snapshot, or I/O fails
      */
     public void restoreGroups(
@@ -210,7 +210,7 @@ public final class OfflineStore {
         return entry;
     }
 
-    /** The new history id derives from these bytes, so naming the store tells two restores of one backup apart. */
+    /** The new history id derives from these bytes. Including the store id makes two restores of one backup differ. */
     static byte[] forcedEntry(Membership survivors, NodeIdentity identity) {
         SortedMap<NodeId, Member> members = new TreeMap<>(survivors.members());
         members.computeIfPresent(identity.node(), (id, self) -> self.withStore(identity.storeId()));
@@ -246,7 +246,7 @@ public final class OfflineStore {
         }
     }
 
-    /** The latest in the log, else the snapshot's, else the initial one. */
+    /** The latest membership in the log, else the snapshot's, else the initial one. */
     private static Membership membershipOf(StoredState state) {
         List<LogEntry> logged = state.memberships();
         if (!logged.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A store that is in our possession: its files are open and its end is known. Threads as {@link FileStorage} says. */
+/** A single-group store that is locked and recovered. Threads are as {@code Storage} describes. */
 final class OpenStore implements Closeable {
 
     private final Opened opened;
@@ -23,11 +23,11 @@ final class OpenStore implements Closeable {
     private final Scrubber scrubber;
 
     /**
-     * What there is to tell about the opening.
+     * The results of opening the store.
      *
-     * @param state what was found
-     * @param recovery what was done about it
-     * @param scrubber reads again what is there
+     * @param state the recovered state
+     * @param recovery the report of the recovery
+     * @param scrubber rereads the store's files
      */
     record Opened(StoredState state, Recovery recovery, Scrubber scrubber) {}
 
@@ -48,12 +48,10 @@ final class OpenStore implements Closeable {
         open.push(scrubber);
     }
 
-    /** What was found when the store was opened. */
     StoredState state() {
         return opened.state;
     }
 
-    /** What was done about what was found. */
     Recovery recovery() {
         return opened.recovery;
     }
@@ -68,12 +66,12 @@ final class OpenStore implements Closeable {
         log.append(run, hardState.version());
     }
 
-    /** Index of the last entry; if there is none, of the one before the first. */
+    /** The index of the last entry, or the base index if the log is empty. */
     long lastIndex() {
         return log.lastIndex();
     }
 
-    /** No entry can be written up to this index: a snapshot stands for them. */
+    /** The index up to which a snapshot has replaced the log. */
     long baseIndex() {
         return log.baseIndex();
     }
@@ -110,13 +108,13 @@ final class OpenStore implements Closeable {
         log.compact(upTo);
     }
 
-    /** Notes durably, at both ends, that nothing is missing: in the log and beside the term. */
+    /** Durably records a clean shutdown, in both the log and the hard state. */
     void markClosed() throws IOException {
         log.markClosed(hardState.version());
         hardState.writeClosed(log.synced());
     }
 
-    /** Lets go of the files and of the lock, and writes nothing. */
+    /** Closes the files and releases the lock. Writes nothing. */
     @Override
     public void close() throws IOException {
         Closing.all(new ArrayList<>(open));

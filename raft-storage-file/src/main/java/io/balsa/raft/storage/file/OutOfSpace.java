@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** How operating systems say that there is no room: Java has no type for it. */
+/** Recognises a full disk by the operating system's error message, because Java has no exception type for it. */
 final class OutOfSpace {
 
     private static final List<String> WORDS =
@@ -12,7 +12,7 @@ final class OutOfSpace {
 
     private OutOfSpace() {}
 
-    /** Whether this failure, or what led to it, says so. */
+    /** Whether this failure or one of its causes reports a full disk. */
     static boolean isSaidBy(Throwable failure) {
         @Nullable Throwable reason = failure;
         while (reason != null) {

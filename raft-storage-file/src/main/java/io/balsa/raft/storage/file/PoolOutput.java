@@ -3,7 +3,9 @@ package io.balsa.raft.storage.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes a file sequentially, syncing as it goes so that the final sync does not delay the log's. For one thread. */
+/**
+ * Writes a file sequentially, syncing periodically so that the final sync does not delay the log's. Not thread-safe.
+ */
 final class PoolOutput {
 
     private final DiskFile file;

@@ -4,9 +4,9 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 
 /**
- * How far a segment is zero-filled ahead of the records (ADR 35). Zeros always precede a record, so that a full disk refuses it
- * whole. Those beyond the batch reach the disk, which speeds up later syncs but writes everything twice, so they pay only while
- * batches are small. Each log writer has an instance.
+ * Decides how far a segment is zero-filled ahead of its records (ADR 35). Space is always allocated before a record is
+ * written, so that a full disk refuses the whole record. Filling further ahead speeds up later syncs but writes
+ * everything twice, which pays off only while batches are small. Each log writer has an instance.
  */
 final class Preallocation {
 
@@ -37,7 +37,7 @@ final class Preallocation {
         return Math.min(RESERVE_BYTES, segmentBytes);
     }
 
-    /** The space held back for the entries that {@linkplain #mayUseElectionReserve may use it}, of one group. */
+    /** The space held back for one group's {@linkplain #mayUseElectionReserve no-op and membership entries}. */
     static long electionReserve(long segmentBytes) {
         return reserve(segmentBytes) / 16;
     }
@@ -47,7 +47,9 @@ final class Preallocation {
         return run.kind() == EntryKind.NO_OP || run.kind() == EntryKind.MEMBERSHIP;
     }
 
-    /** Whether a file is worth reusing. One that grew with its records ends short by less than the record that did not fit. */
+    /**
+     * Whether a file is close enough to the segment size to be reused. A full segment can be short by up to one record.
+     */
     static boolean isWhole(long size, long segmentBytes) {
         return size >= segmentBytes - segmentBytes / 8 && size <= segmentBytes + BLOCK_BYTES;
     }
@@ -56,7 +58,7 @@ final class Preallocation {
         meanBatchBytes += (batchBytes - meanBatchBytes) / SMOOTHING_SYNCS;
     }
 
-    /** The size to grow to from {@code allocated} so that there is room up to {@code needed}. */
+    /** The next size of a file that has {@code allocated} bytes and needs at least {@code needed}. */
     long grown(long allocated, long needed) {
 
         long blocks = (needed + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A subdirectory on a disk that has none: the files whose names begin with a prefix. */
+/** Emulates a subdirectory on a disk that has none, by prefixing the file names. */
 record PrefixedDisk(Disk disk, String prefix, Consumer<IOException> onSyncFailure) implements Disk {
 
     @Override

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A directory that is only looked at: files are opened for reading, so a directory that may not be written to will do. The
- * lock is a shared one: it keeps servers out, and lets others look at the same time.
+ * A directory that is opened for inspection and needs no write permission. Its lock is shared: it keeps nodes out, but
+ * allows other inspections.
  */
 record ReadOnlyDirectory(Path directory) implements Disk {
 

@@ -4,12 +4,12 @@ import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** What a record carries: an encoded run, as it came. */
+/** The body of a log record: an encoded run, unchanged. */
 final class RecordBody {
 
     private RecordBody() {}
 
-    /** The run in these bytes, if it is the one that the header means, and undamaged. */
+    /** Decodes the run, or returns empty if it is corrupt or does not match the header. */
     static Optional<EntryRun> decode(RecordHeader header, ByteBuffer bytes) {
         try {
             return Optional.of(EntryRun.decode(bytes)).filter(run -> run.checksum() == header.bodyChecksum());

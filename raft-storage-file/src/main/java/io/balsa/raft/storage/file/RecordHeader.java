@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What stands before the body of a record.
+ * The header of a log record.
  *
  * <pre>
  *   0  u32  magic "BALR"
@@ -18,8 +18,8 @@ import java.util.Optional;
  *  44  u32  checksum of the body: the first four bytes of the run; 0 if there is no body
  * </pre>
  *
- * <p>As the checksum covers the chain value of the record before and the checksum of the body, it stands for the whole log
- * up to and with this record. The store id is in it so that bytes of another store never look valid.
+ * <p>The checksum covers the previous record's chain value and the body's checksum, so it identifies the whole log up
+ * to this record. It includes the store id, so that another store's bytes are never valid.
  */
 record RecordHeader(
         RecordKind kind, int length, long offset, long synced, long hardStateVersion, int chain, int bodyChecksum) {
@@ -36,12 +36,12 @@ record RecordHeader(
     private static final int KIND_AT = 8;
     private static final int OFFSET_AT = 16;
 
-    /** Bytes of a whole record with this header, padding included. */
+    /** The size of the whole record, including padding. */
     long recordBytes() {
         return recordBytes(length);
     }
 
-    /** Bytes of a whole record whose body has so many bytes. */
+    /** The size of a whole record with a body of this size. */
     static long recordBytes(int bodyBytes) {
         return BYTES + ((long) bodyBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
@@ -54,19 +54,18 @@ record RecordHeader(
         return out.putInt(CRC_AT, checksum.of(out.position(CHECKED_FROM))).clear();
     }
 
-    /** The chain value of the record whose encoded header this is. */
+    /** The chain value in an encoded header. */
     static int chainValueOf(ByteBuffer encoded) {
         return encoded.getInt(CRC_AT);
     }
 
     /**
-     * The header at {@code at} in these bytes, if it is one of this store and undamaged, and stands where it says it
-     * stands.
+     * Decodes the header at {@code at}, if it is intact, belongs to this store and was written at this offset.
      *
-     * @param offset the global offset of those bytes
+     * @param offset the global offset that corresponds to {@code at}
      */
     static Optional<RecordHeader> decode(ByteBuffer in, int at, long offset, long storeId) {
-        // First what is fast: a file that was an earlier segment is full of records that stand at other offsets.
+        // Do the cheap checks first, because a reused file is full of stale records with other offsets.
         if (in.limit() - at < BYTES || in.getInt(at) != MAGIC || in.getLong(at + OFFSET_AT) != offset) {
             return Optional.empty();
         }
@@ -85,7 +84,7 @@ record RecordHeader(
                 .filter(RecordHeader::isSensible);
     }
 
-    /** Whether a header for this global offset was begun in these bytes, though it need not be whole. */
+    /** Whether these bytes start like a header for this global offset, even a torn one. */
     static boolean isBegun(ByteBuffer in, long offset) {
         return in.limit() >= BYTES && in.getInt(0) == MAGIC && in.getLong(OFFSET_AT) == offset;
     }

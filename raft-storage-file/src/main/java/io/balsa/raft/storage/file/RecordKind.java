@@ -2,13 +2,13 @@ package io.balsa.raft.storage.file;
 
 import java.util.Optional;
 
-/** What a record of the log is. The code is what stands on disk and never changes. */
+/** The type of a log record. The codes are part of the storage format and never change. */
 enum RecordKind {
     /** Entries: the body is an encoded run. */
     RUN(1),
-    /** The log goes on in the next segment, which was made durable before; no body. */
+    /** The log continues in the next segment, which is already durable. Has no body. */
     CONTINUED(2),
-    /** The store was closed in good order after this; no body. A later opening goes on behind it. */
+    /** Marks a clean shutdown. Has no body; after a restart, records follow it. */
     CLOSED(3);
 
     private static final RecordKind[] ALL = values();
@@ -23,7 +23,7 @@ enum RecordKind {
         return code;
     }
 
-    /** The kind with this number, if there is one. */
+    /** The kind with this code, if there is one. */
     static Optional<RecordKind> ofCode(int code) {
         for (RecordKind kind : ALL) {
             if (kind.code == code) {

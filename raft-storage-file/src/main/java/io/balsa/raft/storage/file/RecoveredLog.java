@@ -3,18 +3,18 @@ package io.balsa.raft.storage.file;
 import java.util.List;
 
 /**
- * What a recovery found, and what is left to do about it.
+ * The result of replaying the log.
  *
- * @param index where the runs stand
- * @param summary what the server must know
- * @param tally what was seen on the way
- * @param segments the segments of the log, the last one being the one to go on with
- * @param unused segments that a crash left behind before anything was written to them
- * @param end global offset at which the log ends
- * @param endOfRemains global offset up to which a crash may have left something behind that end
- * @param chain chain value of the last record
- * @param synced up to where the log is known to be durable; what follows may so far be only in the memory of the system
- * @param hardStateVersion the newest version of the hard state that any record names
+ * @param index the locations of the runs
+ * @param summary the positions, terms and memberships
+ * @param tally the statistics of the replay
+ * @param segments the log's segments; the last is the active one
+ * @param unused the empty segments that a crash left beyond the end
+ * @param end the global offset at which the log ends
+ * @param endOfRemains the global offset at which the torn tail ends
+ * @param chain the chain value of the last record
+ * @param synced the offset up to which the log is known to be durable; the rest may be only in the page cache
+ * @param hardStateVersion the highest hard-state version in any record
  */
 record RecoveredLog(
         RunIndex index,
@@ -29,11 +29,11 @@ record RecoveredLog(
         long hardStateVersion) {
 
     /**
-     * What was seen while the log was replayed.
+     * The statistics of a replay.
      *
-     * @param runs how many runs the log consists of, also those that later ones supersede
-     * @param runsBehind sound headers of runs behind the end of the log
-     * @param closed whether the last record is the mark of a clean close
+     * @param runs the number of runs replayed, including superseded ones
+     * @param runsBehind the number of intact run headers in the torn tail
+     * @param closed whether the last record marks a clean shutdown
      */
     record Tally(long runs, int runsBehind, boolean closed) {}
 

@@ -78,7 +78,7 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
         return entries;
     }
 
-    /** Whether the latest readable membership has no other voter, who could send lost entries again. */
+    /** Whether the latest readable membership has no other voter that could supply lost entries. */
     boolean isAlone(WalSegments segments, IdentityFile owner, Optional<SnapshotInfo> snapshot) throws IOException {
         return owner.isSoleVoter(memberships(segments, corrupt -> {}), snapshot);
     }

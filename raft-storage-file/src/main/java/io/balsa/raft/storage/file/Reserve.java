@@ -2,7 +2,10 @@ package io.balsa.raft.storage.file;
 
 import java.io.IOException;
 
-/** A file of zeros that holds disk space for when there is no other (ADR 84). Its contents mean nothing to recovery. Thread-safe. */
+/**
+ * A file of zeros that holds disk space back, to be released when the disk fills (ADR 84). Recovery ignores its
+ * contents. Thread-safe.
+ */
 final class Reserve {
 
     private static final long ABSENT = -1;
@@ -32,9 +35,9 @@ final class Reserve {
     }
 
     /**
-     * Brings it to its full size.
+     * Creates the file or grows it to its full size.
      *
-     * @return false if there is no space for that; it keeps what it had
+     * @return false if the disk is too full; the file keeps its former size
      */
     synchronized boolean make() throws IOException {
         long before = held;
@@ -54,7 +57,7 @@ final class Reserve {
         }
     }
 
-    /** Deletes it, and returns whether it existed. */
+    /** Deletes the file, and returns whether it existed. */
     synchronized boolean giveUp() throws IOException {
         return shrinkTo(0);
     }
@@ -65,7 +68,8 @@ final class Reserve {
     }
 
     /**
-     * Grows a segment to exactly this size, releasing as much at a time as it needs, because another program may take the rest.
+     * Grows a segment to exactly this size, using the reserve's space. Only the missing amount is released at a time,
+     * because another program may take any surplus.
      *
      * @throws NoRoomException if the reserve is used up; the segment has its former size
      */

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where each run of the log stands: three numbers for a run, whatever its number of entries. A run that is superseded in
- * part keeps its row; the row after it says where it ends.
+ * Maps log indexes to record offsets, with one row of three numbers per run. A partly superseded run keeps its row, and
+ * ends where the next row begins.
  *
- * <p>Written by one thread, read by any.
+ * <p>One thread writes; any thread may read.
  */
 final class RunIndex {
 
@@ -23,31 +23,31 @@ final class RunIndex {
     private int rows;
     private long lastIndex;
 
-    // The runs of the last rows, as long as they were not handed to the disk and cannot be read from it.
+    // The runs of the last rows, while they are still in the writer's buffer and cannot be read from disk.
     private final List<EntryRun> staged = new ArrayList<>();
 
     /**
-     * Entries that are to be read.
+     * A range of entries within one record.
      *
-     * @param from first index wanted
-     * @param to last index wanted
-     * @param offset global offset of the record
-     * @param length of its body, in bytes
-     * @param staged the run itself, if it is not on the disk yet
+     * @param from the first index to read
+     * @param to the last index to read
+     * @param offset the record's global offset
+     * @param length the size of the record's body in bytes
+     * @param staged the run, if it is not written to the file yet
      */
     record Piece(long from, long to, long offset, int length, Optional<EntryRun> staged) {}
 
-    /** Index of the last entry; if there is none, of the one before the first. */
+    /** The index of the last entry, or the base index if the log is empty. */
     synchronized long lastIndex() {
         return lastIndex;
     }
 
-    /** Index of the first entry; if there is none, the one that it will have. */
+    /** The index of the first entry, or of the next one if the log is empty. */
     synchronized long firstIndex() {
         return rows == 0 ? lastIndex + 1 : firstIndexes[0];
     }
 
-    /** Index of the last entry whose record stands before this global offset; 0 if there is none. */
+    /** The index of the last entry whose record lies before this global offset; 0 if there is none. */
     synchronized long lastIndexBefore(long offset) {
         int row = rows;
         while (row > 0 && offsets[row - 1] >= offset) {
@@ -59,14 +59,14 @@ final class RunIndex {
         return row < rows ? firstIndexes[row] - 1 : lastIndex;
     }
 
-    /** Drops everything; the next entry will be the one after this index. */
+    /** Drops all runs; the log now begins after this index. */
     synchronized void restartAfter(long index) {
         rows = 0;
         staged.clear();
         lastIndex = index;
     }
 
-    /** Drops the runs whose records stand before this global offset. */
+    /** Drops the runs whose records lie before this global offset. */
     synchronized void dropBefore(long offset) {
         int dropped = 0;
         while (dropped < rows && offsets[dropped] < offset) {
@@ -79,7 +79,7 @@ final class RunIndex {
         rows -= dropped;
     }
 
-    /** Adds a run that can be read at {@code offset}; drops all from its first entry on. */
+    /** Adds a run that is stored at {@code offset}. It replaces all entries from its first index on. */
     synchronized void add(EntryRun run, long offset) {
         if (run.firstIndex() > lastIndex + 1) {
             throw new IllegalArgumentException(run + " would leave a gap after " + lastIndex);
@@ -95,18 +95,18 @@ final class RunIndex {
         lastIndex = run.lastIndex();
     }
 
-    /** Adds a run that is going to stand at {@code offset}. */
+    /** Adds a run that will be written at {@code offset}, and serves it from memory until then. */
     synchronized void addStaged(EntryRun run, long offset) {
         add(run, offset);
         staged.add(run);
     }
 
-    /** From now on all runs can be read from the disk. */
+    /** Records that all staged runs are now in the file. */
     synchronized void flushed() {
         staged.clear();
     }
 
-    /** What to read for the entries {@code from} to {@code to}; stops when {@code maxBytes} are reached. */
+    /** Locates the entries {@code from} through {@code to}, and stops once their records reach {@code maxBytes}. */
     synchronized List<Piece> find(long from, long to, int maxBytes) {
         List<Piece> pieces = new ArrayList<>();
         if (from < 1 || from > lastIndex) {

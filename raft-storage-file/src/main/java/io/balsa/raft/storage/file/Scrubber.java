@@ -14,9 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the files of an open store that are finished, one after another and a piece at a time: the segments of the log but the
- * one that is written to, and the newest snapshot. What is damaged is told until it is gone. For one thread, besides those that
- * write.
+ * Rereads the finished log segments and the newest snapshot in small steps, to find latent corruption. A finding is
+ * reported at every step until its file is gone. One thread calls it, concurrently with the writers.
  */
 final class Scrubber implements Closeable {
 
@@ -30,18 +29,18 @@ final class Scrubber implements Closeable {
     private final long bytesPerSecond;
     private final SegmentScan.Memory memory = new SegmentScan.Memory();
     private ByteBuffer buffer = ByteBuffer.allocate(0); // allocated when a snapshot is first scrubbed
-    private final Deque<Long> segments = new ArrayDeque<>(); // that are still to be read in this round
-    private @Nullable SegmentScan segment; // that is being read
+    private final Deque<Long> segments = new ArrayDeque<>(); // still to be read in this round
+    private @Nullable SegmentScan segment; // the one being read, if any
     private long base;
     private long next; // global offset of the next record in it
     private int chain;
-    private @Nullable SnapshotSource snapshot; // that is being read
+    private @Nullable SnapshotSource snapshot; // the one being read, if any
     private long position;
-    private long generation; // of the snapshots when this one was chosen
-    private boolean snapshotRead; // in this round, or is being read
+    private long generation; // of the snapshots, when this one was opened
+    private boolean snapshotRead; // whether this round has reached the snapshot
     private Optional<Found> found = Optional.empty();
 
-    /** What is damaged: a segment, or else a snapshot. */
+    /** Corruption in a snapshot or, if that is empty, in a segment. */
     private record Found(CorruptionException damage, long segment, Optional<LogPosition> snapshot) {}
 
     Scrubber(Disk disk, NodeIdentity identity, StoredLog log, Snapshots snapshots, long bytesPerSecond) {
@@ -52,7 +51,7 @@ final class Scrubber implements Closeable {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Reads a piece. */
+    /** Verifies the next portion. */
     Scrub step() throws IOException {
         if (bytesPerSecond == 0) {
             return Scrub.NEVER;
@@ -77,7 +76,7 @@ final class Scrubber implements Closeable {
         return new Scrub(ROUND_PAUSE_NANOS, Optional.of(new Scrub.Damage(damaged.damage.finding(), lastIndex)));
     }
 
-    /** The segments in their order, then the newest snapshot, then all anew. */
+    /** Opens the next file. A round covers the segments in order, then the newest snapshot. */
     private long beginNext() throws IOException {
         if (!segments.isEmpty()) {
             base = segments.remove();
@@ -123,7 +122,7 @@ final class Scrubber implements Closeable {
             if (snapshots.isNewest(last)) {
                 throw e;
             }
-            return 0; // a newer one has taken its place
+            return 0; // a newer snapshot has replaced it
         }
     }
 
@@ -156,7 +155,6 @@ final class Scrubber implements Closeable {
         return Math.max(1, next - from);
     }
 
-    /** The body is looked at first, as its bytes are good until the next call only. */
     private static boolean isWhole(SegmentScan scan, RecordHeader header) throws IOException {
         return scan.runOf(header).isPresent();
     }

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** The making of a store that begins with a snapshot: one more file of its {@link Founding}. */
+/** Creates a store, or a group's snapshot, from an exported snapshot. */
 final class Seeding {
 
     private static final int PIECE_BYTES = 64 * 1024;
@@ -88,7 +88,7 @@ final class Seeding {
         }
     }
 
-    /** No more than is announced: what follows is none of our business. */
+    /** Reads no more than the announced size, because other data may follow in the stream. */
     private void copy(InputStream contents, DraftWriter writer) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         long read = 0;
@@ -97,7 +97,7 @@ final class Seeding {
             if (length < 0) {
                 return;
             }
-            int skipped = (int) Math.min(length, writer.position() - read); // repeats an earlier file
+            int skipped = (int) Math.min(length, writer.position() - read); // the writer already has these bytes
             writer.write(ByteBuffer.wrap(piece, skipped, length - skipped));
             read += length;
         }

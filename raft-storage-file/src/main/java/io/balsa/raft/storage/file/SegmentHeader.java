@@ -14,25 +14,25 @@ import java.util.Optional;
  * 104  u64  index of the last entry before this segment, 0 if none
  * 112  u64  term of that entry, 0 if none
  * 120  u32  chain value that the first record continues from
- * 124  u32  1 if the file was an earlier segment, 0 if it was made for this one
+ * 124  u32  1 if the file is reused, 0 if it is new
  * </pre>
  *
- * @param identity whose segment it is
- * @param base global offset of the file's first byte; records stand at {@code base + position}
- * @param before the last entry when the segment was begun
- * @param chain checksum of the record that comes before the first one here; 0 in the first segment
- * @param reused whether the file was an earlier segment, of which bytes are left where nothing was written since
+ * @param identity the owner of the store
+ * @param base the global offset of the file's first byte; a record's global offset is {@code base + position}
+ * @param before the log's last entry when the segment was started
+ * @param chain the chain value of the preceding record; 0 in the first segment
+ * @param reused whether the file held an earlier segment, whose bytes remain until they are overwritten
  */
 record SegmentHeader(NodeIdentity identity, long base, LogPosition before, int chain, boolean reused) {
 
     static final int BYTES = 512;
 
-    /** The header of a file that is made for this segment. */
+    /** The header of a segment in a new file. */
     SegmentHeader(NodeIdentity identity, long base, LogPosition before, int chain) {
         this(identity, base, before, chain, false);
     }
 
-    /** The same segment in a file that was an earlier one. */
+    /** This header for a recycled file. */
     SegmentHeader inReusedFile() {
         return new SegmentHeader(identity, base, before, chain, true);
     }
@@ -44,14 +44,14 @@ record SegmentHeader(NodeIdentity identity, long base, LogPosition before, int c
         return FileStamp.seal(block);
     }
 
-    /** The header that the file of this name begins with, unless it is damaged or of another format. */
+    /** Reads the named file's header; empty if it is corrupt or has another format. */
     static Optional<SegmentHeader> read(Disk disk, String name) throws IOException {
         try (DiskFile file = disk.open(name)) {
             return decode(BadBlocks.read(file, ByteBuffer.allocate(BYTES), 0));
         }
     }
 
-    /** The header in these bytes, unless they are damaged or of another format. */
+    /** Decodes a header; empty if it is corrupt or has another format. */
     static Optional<SegmentHeader> decode(ByteBuffer block) {
         if (block.limit() != BYTES
                 || !FileStamp.isSound(block, FileStamp.SEGMENT_MAGIC)

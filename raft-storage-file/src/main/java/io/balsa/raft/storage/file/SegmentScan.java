@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads a segment from front to back, in pieces. Changes nothing. For one thread. */
+/** Reads a segment sequentially through a window. Writes nothing. Not thread-safe. */
 final class SegmentScan implements Closeable {
 
     private static final int FIRST_WINDOW_BYTES = 16 * 1024;
@@ -25,8 +25,8 @@ final class SegmentScan implements Closeable {
     private long windowAt;
 
     /**
-     * What several scans, one after another, read into: it becomes larger on the way, so that a small log takes little
-     * memory and a large one few reads.
+     * A read buffer that consecutive scans share. It grows with use, so that a small log needs little memory and a
+     * large one few reads.
      */
     static final class Memory {
 
@@ -61,23 +61,22 @@ final class SegmentScan implements Closeable {
         }
     }
 
-    /** Name of the file. */
     String name() {
         return FileNames.segment(segment.base());
     }
 
-    /** Where in the file this global offset is. */
+    /** Converts a global offset to a position in the file. */
     long positionOf(long offset) {
         return offset - segment.base();
     }
 
-    /** The header of the record at this global offset, if there is a sound one. */
+    /** The record header at this global offset, if there is an intact one. */
     Optional<RecordHeader> headerAt(long offset) throws IOException {
         ByteBuffer bytes = bytes(positionOf(offset), RecordHeader.BYTES);
         return RecordHeader.decode(bytes, 0, offset, segment.identity().storeId());
     }
 
-    /** Whether a read error has hit these bytes, which were asked for before. */
+    /** Whether an earlier read of these bytes failed. */
     boolean isUnreadable(long offset, long length) {
         return badBlocks.overlaps(positionOf(offset), length);
     }
@@ -87,16 +86,18 @@ final class SegmentScan implements Closeable {
         return badBlocks.isEmpty() ? 0 : segment.base() + badBlocks.end();
     }
 
-    /** The chain value of the record at this global offset, which has a sound header. */
+    /** The chain value of the record at this global offset, whose header must be intact. */
     int chainValueAt(long offset) throws IOException {
         return RecordHeader.chainValueOf(bytes(positionOf(offset), RecordHeader.BYTES));
     }
 
     /**
-     * Up to which global offset a crash may have left something behind the end of the log, whose sound record headers are shown to
-     * {@code found}. If the file was an earlier segment, it is full of that one's records. Each of them names another offset than
-     * the one at which it stands now, so none is ever taken for one of this segment, and only those of this segment count: up to
-     * the greatest offset at which a record ends that has a sound header, or one that was begun at the end itself.
+     * Returns the global offset at which the torn tail ends, and passes the intact headers in the tail to
+     * {@code found}.
+     *
+     * <p>In a new file, the tail ends with the last non-zero bytes. A recycled file is full of stale records, which
+     * carry other offsets and are never valid here. Its tail ends with the last record that has an intact header, or
+     * with a torn header at {@code end}.
      */
     long endOfRemains(long end, Consumer<RecordHeader> found) throws IOException {
         boolean begun = RecordHeader.isBegun(bytes(positionOf(end), RecordHeader.BYTES), end);
@@ -108,7 +109,7 @@ final class SegmentScan implements Closeable {
         return Math.max(segment.reused() ? last[0] : endOfBytes, endOfUnreadable());
     }
 
-    /** The run in the record with this header, if it is whole; good until the next call. */
+    /** The run in this record, if it is intact; valid until the next call. */
     Optional<EntryRun> runOf(RecordHeader header) throws IOException {
         long at = positionOf(header.offset());
         if (header.kind() != RecordKind.RUN || at + header.recordBytes() > size) {
@@ -118,9 +119,9 @@ final class SegmentScan implements Closeable {
     }
 
     /**
-     * Shows every sound record header from this global offset on, wherever it stands, to {@code found}.
+     * Passes every intact record header from this global offset on to {@code found}, trying each aligned position.
      *
-     * @return the global offset from which on there are only zeros, in whole windows
+     * @return the global offset after the last window that is not all zeros
      */
     long searchFrom(long offset, Consumer<RecordHeader> found) throws IOException {
         long endOfBytes = offset;
@@ -129,7 +130,7 @@ final class SegmentScan implements Closeable {
             ByteBuffer bytes = bytes(at, FIRST_WINDOW_BYTES);
             long behind = at + bytes.limit();
             if (bytes.equals(ZEROS.slice(0, bytes.limit()))) {
-                at = behind; // as in most of a new segment, so it has to be fast
+                at = behind; // the fast path: most of a new segment is zeros
             } else {
                 endOfBytes = segment.base() + behind;
                 long next = at + search(bytes, at, found);
@@ -139,7 +140,7 @@ final class SegmentScan implements Closeable {
         return endOfBytes;
     }
 
-    /** Searches these bytes, and returns the first place in them where a header would not fit any more. */
+    /** Searches these bytes, and returns the first position at which a header no longer fits. */
     private int search(ByteBuffer bytes, long position, Consumer<RecordHeader> found) {
         int at = nextMagic(bytes, 0);
         while (at + RecordHeader.BYTES <= bytes.limit()) {
@@ -154,7 +155,7 @@ final class SegmentScan implements Closeable {
         return at;
     }
 
-    /** Apart from what is done then, as the JVM compiles a loop that runs this often at once, with all that is in it. */
+    /** A separate method, so that the JIT compiles this hot loop without the code that decodes a header. */
     private static int nextMagic(ByteBuffer bytes, int from) {
         int at = from;
         while (at + RecordHeader.BYTES <= bytes.limit() && bytes.getInt(at) != RecordHeader.MAGIC) {
@@ -163,20 +164,20 @@ final class SegmentScan implements Closeable {
         return at;
     }
 
-    /** Is shown what {@link #walkFrom} comes to. */
+    /** Receives the records that {@link #walkFrom} finds. */
     interface Visitor {
 
         /**
-         * Here is a record.
+         * Visits one record.
          *
-         * @param run what stands in it, if it is one of entries and whole; good until this returns
+         * @param run the record's entries, if it has any and they are intact; valid until this returns
          */
         void visit(RecordHeader header, Optional<EntryRun> run);
     }
 
     /**
-     * Goes from record to record from this global offset on, and where there is none, on to the next that has a sound header.
-     * Slower than {@link #searchFrom}, but with the contents.
+     * Visits the records from this global offset on, skipping invalid bytes up to the next intact header. Slower than
+     * {@link #searchFrom}, because it also reads the bodies.
      */
     void walkFrom(long offset, Visitor visitor) throws IOException {
         long next = offset;

@@ -80,7 +80,10 @@ final class SharedOpening {
         }
     }
 
-    /** The unpublished identity marks the other files as those of an unfinished creation. */
+    /**
+     * Creates the store. The identity is written first under its temporary name, which marks the other files as
+     * leftovers if a crash interrupts the creation.
+     */
     private static void create(SharedParts parts, String identityFile) throws IOException {
         Disk disk = parts.disk();
         List<String> files = disk.list();
@@ -183,7 +186,10 @@ final class SharedOpening {
         return log.intactPrefix();
     }
 
-    /** Skips a number, so that a crash cannot leave an empty segment in place of a missing one. */
+    /**
+     * Starts an empty log. It skips a segment number, so that a crash cannot leave an empty segment in place of a
+     * missing one.
+     */
     private WalMark startNewLog() throws IOException {
         int number = SharedNames.segments(files).stream().reduce(replay.end().segment(), Math::max) + 2;
         WalSpace.createSegment(disk, number, parts.settings().segmentBytes());
@@ -219,7 +225,10 @@ final class SharedOpening {
         return end;
     }
 
-    /** After a failed sync, bytes may be readable from the page cache although no later sync would write them. */
+    /**
+     * Rewrites and syncs a range. After a failed sync, it may be in the page cache although no later sync would write
+     * it.
+     */
     private void rewrite(String name, long from, long to) throws IOException {
         try (DiskFile file = disk.open(name)) {
             long end = Math.min(to, file.size());
@@ -232,7 +241,10 @@ final class SharedOpening {
         }
     }
 
-    /** An abandoned log is set aside until all its groups are repaired. */
+    /**
+     * Deletes the segments before the log's start, or sets them aside while a group has lost an unknown number of
+     * entries.
+     */
     private void removeSegmentsBefore(int first) throws IOException {
         boolean repairing = !catalog.groups(group -> group.promised().index() == Long.MAX_VALUE
                         && !replay.logOf(group).last().isAtLeastAsUpToDateAs(group.promised()))

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Rereads the catalog, the sealed segments and each open group's newest snapshot, a portion at a time. For one thread. */
+/** Rereads the catalog, the sealed segments and each open group's newest snapshot, in small steps. Not thread-safe. */
 final class SharedScrubber implements Closeable {
 
     private static final int STEP_BYTES = 256 * 1024;
@@ -32,14 +32,17 @@ final class SharedScrubber implements Closeable {
     private @Nullable GroupStorage snapshotOwner;
     private long position;
     private long generation; // of the group's snapshots when this one was chosen
-    private long catalogDueNanos; // counts the pauses down
+    private long catalogDueNanos; // decreases by each pause
 
     SharedScrubber(SharedStore store) {
         this.store = store;
         scan = new WalScan(store.parts.disk(), store.parts.host().storeId(), segments);
     }
 
-    /** Returns the nanoseconds until the next step. Small files have a minimum charge, which bounds the rate of opens. */
+    /**
+     * Returns the nanoseconds until the next step. A small file counts as a minimum size, which limits how often files
+     * are opened.
+     */
     long step() throws IOException {
         long bytesPerSecond = store.parts.settings().scrubBytesPerSecond();
         if (bytesPerSecond == 0) {
@@ -118,7 +121,7 @@ final class SharedScrubber implements Closeable {
         return false;
     }
 
-    /** A failure concerns only the snapshot's group, which replaces the snapshot. */
+    /** Reads the next portion of a group's snapshot. A failure affects only that group, which replaces the snapshot. */
     private void readSnapshot(int id) {
         GroupStorage group = snapshotOwner == null ? store.views.get(id) : snapshotOwner;
         if (snapshot == null && group != null) {

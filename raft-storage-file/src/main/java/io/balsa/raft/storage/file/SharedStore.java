@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.LoggerFactory;
 
-/** An open shared store: its files and the groups in them. Threads as {@link HostStorage} describes. */
+/** An open shared store: its files and the groups in them. Threads are as {@link HostStorage} describes. */
 final class SharedStore implements Closeable {
 
     private static final int MAX_GROUPS_TO_COMPACT = 256;
@@ -167,7 +167,7 @@ final class SharedStore implements Closeable {
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .toList();
         long live = sizes.stream().mapToLong(Map.Entry::getValue).sum();
-        // All of at least half the mean size are listed, so that a few that cannot compact do not shield the rest.
+        // List every group of at least half the mean size, so that a few that cannot compact do not block the rest.
         return sizes.stream()
                 .filter(size -> live > limit && 2 * size.getValue() >= live / sizes.size())
                 .limit(MAX_GROUPS_TO_COMPACT)

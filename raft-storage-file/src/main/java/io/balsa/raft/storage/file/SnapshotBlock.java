@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The contents of a snapshot are cut into blocks of {@value #PAYLOAD_BYTES} bytes, of which the last one may be shorter. So
- * what is read of it can be checked before it is handed on, and what was received of it can be checked and kept.
+ * A block of a snapshot file, with {@value #PAYLOAD_BYTES} bytes of content; the last may be shorter. Each block has a
+ * checksum, so a read returns only verified bytes, and an interrupted transfer can keep its complete blocks.
  *
  * <pre>
- *   0  u32  CRC32C of the store id, the index and the term of the last entry that the snapshot covers, the number of the
- *           block from 0 on (u64 each), and the payload
+ *   0  u32  CRC32C of the store id, the snapshot's last index and term, the zero-based block number
+ *           (u64 each), and the payload
  *   4       payload
  * </pre>
  */
@@ -21,12 +21,12 @@ final class SnapshotBlock {
 
     private SnapshotBlock() {}
 
-    /** Where the block of this number stands in a file whose header is so long. */
+    /** The file position of this block. */
     static long positionOf(long number, int headerBytes) {
         return headerBytes + number * BYTES;
     }
 
-    /** The checksum of the block, of which head and payload are in these bytes, from 0 to the limit. */
+    /** Computes the checksum of a block, whose head and payload fill the buffer from 0 to its limit. */
     static int checksumOf(SnapshotHeader header, long number, ByteBuffer block) {
         ByteBuffer place = ByteBuffer.allocate(4 * Long.BYTES);
         place.putLong(header.identity().storeId());
@@ -38,7 +38,7 @@ final class SnapshotBlock {
         return (int) crc.getValue();
     }
 
-    /** Whether these bytes are the block of this number, with so much payload, and undamaged. */
+    /** Whether the buffer holds this block, intact and with this payload size. */
     static boolean isSound(SnapshotHeader header, long number, ByteBuffer block, int payloadBytes) {
         return block.limit() == HEAD_BYTES + payloadBytes && block.getInt(0) == checksumOf(header, number, block);
     }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** A snapshot that is being made, in a file aside. What cannot be written is deleted, for its room may be needed. */
+/** A snapshot that is being written under a temporary name. After a failure the file is deleted, to free its space. */
 final class SnapshotDraft implements SnapshotSink {
 
     private final Snapshots snapshots;
@@ -22,9 +22,9 @@ final class SnapshotDraft implements SnapshotSink {
     private boolean open = true;
 
     /**
-     * A draft in this file.
+     * Creates a draft in this file.
      *
-     * @param expected what it must become if it is {@code received}; else all but its size and its checksum
+     * @param expected the metadata; its size and checksum are known only if the snapshot is {@code received}
      */
     SnapshotDraft(Snapshots snapshots, String file, SnapshotInfo expected, boolean received, DraftWriter writer) {
         this.snapshots = snapshots;
@@ -117,7 +117,7 @@ final class SnapshotDraft implements SnapshotSink {
         try (writer) {
             snapshots.delete(file);
         } catch (IOException e) {
-            reason.addSuppressed(e); // what is left is deleted by the next one, or the next start
+            reason.addSuppressed(e); // the next snapshot or startup deletes the file
         }
     }
 
@@ -141,7 +141,7 @@ final class SnapshotDraft implements SnapshotSink {
         }
     }
 
-    /** Lets go of the file, and leaves it as it is. */
+    /** Closes the file without deleting it. */
     void abandon() throws IOException {
         open = false;
         writer.close();

@@ -10,12 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What a snapshot file begins with. After the {@linkplain FileStamp stamp}:
+ * The header of a snapshot file. After the {@linkplain FileStamp stamp}:
  *
  * <pre>
  *  96  u64  index of the last entry that the snapshot covers
  * 104  u64  term of that entry
- * 112  u64  index of the entry that the membership stands in, 0 for the founding one
+ * 112  u64  index of the membership entry; 0 for the initial membership
  * 120  u64  length of the contents in bytes
  * 128  u32  CRC32C of the contents
  * 132  u32  length of the membership in bytes
@@ -24,8 +24,8 @@ import java.util.Optional;
  *
  * <p>The {@linkplain SnapshotBlock blocks} follow or, in format 2, a {@linkplain ManifestFile manifest}.
  *
- * @param identity whose snapshot it is
- * @param info what it stands for
+ * @param identity the owner of the store
+ * @param info the snapshot's metadata
  */
 record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
 
@@ -33,7 +33,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
     private static final int MEMBERSHIP_LENGTH_AT = 132;
     private static final int MEMBERSHIP_AT = MEMBERSHIP_LENGTH_AT + Integer.BYTES;
 
-    // Far more than the largest membership needs; a bound, so that a damaged file cannot exhaust the memory.
+    // Far more than any membership needs, so that a corrupt length cannot exhaust the memory.
     private static final int MAX_MEMBERSHIP_BYTES = 16 * 1024 * 1024;
 
     SnapshotHeader(NodeIdentity identity, SnapshotInfo info) {
@@ -56,7 +56,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
         return FileStamp.seal(block.putInt(membership.length).put(membership));
     }
 
-    /** How long the encoding is. */
+    /** The size of the encoding. */
     int bytes() {
         return bytesFor(info.membership().encode().length);
     }
@@ -65,7 +65,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
         return (MEMBERSHIP_AT + membershipBytes + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES;
     }
 
-    /** The header that this file begins with, unless it is damaged or of another format. */
+    /** Reads the file's header; empty if it is corrupt or has an unsupported format. */
     static Optional<SnapshotHeader> read(DiskFile file) throws IOException {
         ByteBuffer first = BadBlocks.read(file, ByteBuffer.allocate(UNIT_BYTES), 0);
         int membershipBytes = first.limit() < UNIT_BYTES ? -1 : first.getInt(MEMBERSHIP_LENGTH_AT);
@@ -100,7 +100,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
         }
     }
 
-    /** How many bytes of the contents the block of this number has: fewer than the others only if it is the last one. */
+    /** The payload size of this block. Only the last block is short; blocks beyond it have 0. */
     int payloadBytes(long number) {
         return (int) Math.max(
                 0, Math.min(SnapshotBlock.PAYLOAD_BYTES, info.sizeBytes() - number * SnapshotBlock.PAYLOAD_BYTES));

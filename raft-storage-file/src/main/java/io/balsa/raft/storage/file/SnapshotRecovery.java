@@ -9,17 +9,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the newest sound snapshot, and decides whether it and the log are all there is to know. Reads the newest whole; an
- * older one only if all that are newer are damaged.
+ * Finds the newest intact snapshot at startup, and deletes obsolete snapshot files. An older snapshot is read only if
+ * all newer ones are corrupt.
  */
 final class SnapshotRecovery {
 
-    /** How much of a snapshot is verified in any case: every start reads the library's sections at its beginning. */
+    /**
+     * The bytes that are verified even if verification is deferred, because every startup reads the library's state
+     * there.
+     */
     static final int PREFIX_BYTES = 256 * 1024;
 
     private final Disk disk;
     private final NodeIdentity identity;
-    private final List<LogPosition> published = new ArrayList<>(); // newest first, without the damaged ones
+    private final List<LogPosition> published = new ArrayList<>(); // newest first, without the corrupt ones
     private final List<LogPosition> parts = new ArrayList<>(); // newest first
     private final List<CorruptionException> damaged = new ArrayList<>();
     private Optional<SnapshotInfo> newest = Optional.empty();
@@ -33,12 +36,16 @@ final class SnapshotRecovery {
         this.identity = identity;
     }
 
-    /** Finds out which snapshots are there, and which of them is sound. Changes nothing. */
+    /** Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. */
     void find(List<String> files) throws IOException {
         find(files, 0);
     }
 
-    /** The same, but leaves most of a snapshot at or below {@code resumeIndex} to the scrubber, unless there is cause for doubt. */
+    /**
+     * Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. Of a snapshot at or
+     * below {@code resumeIndex}, only the prefix is verified, unless corruption was found earlier. The scrubber reads
+     * the rest.
+     */
     void find(List<String> files, long resumeIndex) throws IOException {
         hasPooledFiles = files.stream().anyMatch(FileNames::isPooled);
         boolean doubt = files.contains(FileNames.VERIFY) || files.contains(FileNames.MENDING);
@@ -98,7 +105,7 @@ final class SnapshotRecovery {
                 disk.toString(), first.file(), first.offset(), base.index(), first.problem() + "; " + problem);
     }
 
-    /** Deletes what is damaged, what is too old, and what was received in part and is of no use any more. */
+    /** Deletes the snapshots that are corrupt or surplus, and the partial ones that cannot be resumed. */
     void tidy(int kept) throws IOException {
         FilePool pool = new FilePool(disk);
         for (CorruptionException damage : damaged) {
@@ -123,7 +130,7 @@ final class SnapshotRecovery {
         }
     }
 
-    /** It may be finished, if it is newer than what we have, and is what its name says. */
+    /** Whether a partial snapshot is newer than the newest complete one, and its header matches its name. */
     private boolean isOfUse(LogPosition last, String name) throws IOException {
         if (last.index() <= newest.map(SnapshotInfo::index).orElse(0L)) {
             return false;
@@ -146,17 +153,16 @@ final class SnapshotRecovery {
         return List.copyOf(damaged);
     }
 
-    /** The newest sound one. */
+    /** The newest intact snapshot. */
     Optional<SnapshotInfo> newest() {
         return newest;
     }
 
-    /** Those that are there, newest first. */
+    /** The remaining snapshots, newest first. */
     List<LogPosition> published() {
         return List.copyOf(published);
     }
 
-    /** What there is to tell about it. */
     Recovery.Snapshots told(boolean logRestarted) {
         return new Recovery.Snapshots(
                 newest.map(SnapshotInfo::last),

@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Writes a snapshot to a file of its own, block by block, in a memory that does not depend on its size. For one thread. */
+/** Writes a snapshot to one file, block by block, in bounded memory. Not thread-safe. */
 final class SnapshotWriter implements DraftWriter {
 
-    // What waits for a force is bounded, so that the one at the end does not keep the log's from the disk for long.
+    // Bounds the unsynced bytes, so that the final sync does not delay the log's syncs for long.
     static final long FORCE_EVERY_BYTES = 8L * 1024 * 1024;
 
     private final DiskFile file;
@@ -18,7 +18,7 @@ final class SnapshotWriter implements DraftWriter {
 
     private final CRC32C checksum = new CRC32C();
     private ByteBuffer block = ByteBuffer.allocate(SnapshotBlock.HEAD_BYTES).position(SnapshotBlock.HEAD_BYTES);
-    private long blocks; // that were written
+    private long blocks; // written so far
     private long unforced; // bytes
 
     private SnapshotWriter(DiskFile file, SnapshotHeader header) {
@@ -28,9 +28,9 @@ final class SnapshotWriter implements DraftWriter {
     }
 
     /**
-     * Makes the file and writes the header.
+     * Creates the file and writes the header.
      *
-     * @param header with the size and the checksum, if they are known already
+     * @param header has the size and checksum only if they are already known
      */
     static SnapshotWriter create(Disk disk, String name, SnapshotHeader header) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(disk.create(name), header);
@@ -43,9 +43,9 @@ final class SnapshotWriter implements DraftWriter {
     }
 
     /**
-     * Goes on with a file that was begun with this header, behind the last block of those that are whole.
+     * Resumes writing after the last complete block of a partial file.
      *
-     * @return empty if it was begun with another header, or that is damaged
+     * @return empty if the file's header is corrupt or differs from this one
      */
     static Optional<SnapshotWriter> resume(Disk disk, String name, SnapshotHeader header) throws IOException {
         DiskFile file = disk.open(name);
@@ -81,8 +81,8 @@ final class SnapshotWriter implements DraftWriter {
     }
 
     /**
-     * Each is written once more, as it is: it may have been found only because the system remembers a write that failed to
-     * reach the disk, and would then not be forced again.
+     * Verifies and rewrites the complete blocks. After a failed sync they may exist only in the page cache, marked
+     * clean, where no later sync would write them.
      */
     private void takeWholeBlocks() throws IOException {
         boolean whole = true;
@@ -110,7 +110,7 @@ final class SnapshotWriter implements DraftWriter {
         return info().equals(header.info());
     }
 
-    /** What it is so far. */
+    /** The metadata of the bytes written so far. */
     private SnapshotInfo info() {
         SnapshotInfo info = header.info();
         return new SnapshotInfo(
@@ -158,7 +158,7 @@ final class SnapshotWriter implements DraftWriter {
         }
     }
 
-    /** Writes what is left, and makes it all durable; nothing can be written after this. */
+    /** Writes the last block and syncs the file. No write may follow. */
     @Override
     public SnapshotInfo finish() throws IOException {
         SnapshotInfo info = info();

@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots of a store that is in our possession. Safe for use by several threads, unlike the drafts it gives out. */
+/** The snapshots of an open store or group. Thread-safe, but the sinks that it returns are not. */
 final class Snapshots implements Closeable {
 
-    /** The order in which snapshots become older. */
+    /** Oldest first. */
     static final Comparator<LogPosition> BY_AGE =
             Comparator.comparingLong(LogPosition::index).thenComparingLong(LogPosition::term);
 
-    /** What the snapshots need from the store that contains them. */
+    /** The store that contains the snapshots. */
     interface Owner {
 
         /** Releases some of the disk space that the store holds back, and returns false if there is none left. */
@@ -50,10 +50,10 @@ final class Snapshots implements Closeable {
     private volatile @Nullable IOException directoryFailure;
 
     /**
-     * The snapshots of this store.
+     * Takes over a directory's snapshots.
      *
-     * @param kept how many of the newest ones are kept
-     * @param published those that are there
+     * @param kept how many of the newest to keep
+     * @param published the existing snapshots
      */
     Snapshots(Disk disk, NodeIdentity identity, int kept, Collection<LogPosition> published, Owner owner) {
         this.disk = disk;
@@ -65,12 +65,11 @@ final class Snapshots implements Closeable {
         this.published.addAll(published);
     }
 
-    /** Index of the last entry that the newest one covers; 0 if there is none. */
+    /** The last index that the newest snapshot covers; 0 if there is none. */
     synchronized long coveredIndex() {
         return published.isEmpty() ? 0 : published.last().index();
     }
 
-    /** The newest one. */
     synchronized Optional<LogPosition> newest() {
         return published.isEmpty() ? Optional.empty() : Optional.of(published.last());
     }
@@ -80,7 +79,6 @@ final class Snapshots implements Closeable {
         return generation;
     }
 
-    /** Whether there is none that is newer. */
     synchronized boolean isNewest(LogPosition last) {
         return !published.isEmpty() && published.last().equals(last);
     }
@@ -89,7 +87,7 @@ final class Snapshots implements Closeable {
         return published.contains(last);
     }
 
-    /** Makes a draft of our own; one that was left behind, because it could not be deleted, makes room. */
+    /** Begins a local snapshot. First deletes an earlier draft that a failure left behind. */
     synchronized SnapshotSink begin(SnapshotInfo unfinished) throws IOException {
         requireNoDraft();
         String file = FileNames.OWN_SNAPSHOT;
@@ -115,7 +113,7 @@ final class Snapshots implements Closeable {
         return info;
     }
 
-    /** Goes on with what was received of this snapshot, or begins to receive it. */
+    /** Begins receiving this snapshot, or resumes its transfer. */
     synchronized SnapshotSink receive(SnapshotInfo announced) throws IOException {
         requireNoDraft();
         String file = FileNames.snapshot(announced.last()) + FileNames.PART;
@@ -144,7 +142,10 @@ final class Snapshots implements Closeable {
         }
     }
 
-    /** Deletes the oldest snapshot for its space, unless it is the newest or may have to replace that. */
+    /**
+     * Deletes the oldest snapshot to free space, unless it is the only one, or is needed because the newest may be
+     * corrupt.
+     */
     private synchronized boolean deleteFallback() throws IOException {
         if (closed || foundCorrupt || published.size() < 2) {
             return false;
@@ -182,7 +183,7 @@ final class Snapshots implements Closeable {
         }
     }
 
-    /** Nothing more comes of this draft. */
+    /** Allows the next draft, now that this one is committed or closed. */
     synchronized void ended(SnapshotDraft ended) {
         if (draft == ended) {
             draft = null;
@@ -196,7 +197,7 @@ final class Snapshots implements Closeable {
         collect();
     }
 
-    /** Gives a snapshot, which is durable, its name, and makes that durable; then deletes what is no longer kept. */
+    /** Durably gives a synced draft its final name, then deletes the surplus snapshots. */
     synchronized void publish(String file, SnapshotInfo info) throws IOException {
         pool.requireFilesOf(file); // readers set files aside under this lock
         disk.rename(file, FileNames.snapshot(info.last()));
@@ -233,14 +234,14 @@ final class Snapshots implements Closeable {
             try {
                 disk.delete(FileNames.snapshot(published.pollFirst()));
             } catch (IOException e) {
-                // The next start deletes it: a snapshot too many does no harm, and the new one is there.
+                // The next startup deletes it: a surplus snapshot does no harm.
             }
         }
     }
 
     /**
-     * Whether it is known which names are durable. After a sync of the directory that failed, a later one may
-     * succeed and yet have done nothing, so the log must not rely on it.
+     * Whether no directory sync has failed. After a failure, a later sync may falsely succeed, so the log must not rely
+     * on one.
      */
     boolean isDirectorySound() {
         return directoryFailure == null;
@@ -262,7 +263,7 @@ final class Snapshots implements Closeable {
         }
     }
 
-    /** Opens a snapshot, if it is there. It stays readable after it was deleted. */
+    /** Opens a snapshot, if it exists. It stays readable after it is deleted. */
     synchronized Optional<SnapshotSource> open(LogPosition last) throws IOException {
         requireOpen();
         if (!published.contains(last)) {
@@ -278,7 +279,7 @@ final class Snapshots implements Closeable {
         }
     }
 
-    /** Leaves a trace on disk for a start that defers verification, which checks only the first blocks. */
+    /** Records corruption on disk, so that a startup that would verify only the first blocks notices it. */
     private synchronized void recordCorruption(CorruptionException corruption) {
         if (closed) {
             return;

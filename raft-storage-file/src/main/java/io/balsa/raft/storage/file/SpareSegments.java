@@ -5,16 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Files of segments that the log has let go of, kept to be written over as its next ones: they have their place on the disk, so
- * nothing has to be filled with zeros before a sync is fast. They mean nothing to recovery, which deletes them, and are given
- * up when there is no other room. Safe for use by several threads.
+ * Compacted segment files that are kept for reuse. Their blocks are already allocated, so syncs are fast without
+ * zero-filling. They are deleted at startup and when the disk fills. Thread-safe.
  */
 final class SpareSegments {
 
-    /** A snapshot comes about once in a segment, so one would do if all came in time. */
+    /** One spare would do if a snapshot came once per segment; the second covers a late snapshot. */
     private static final int MOST = 2;
 
-    /** Aside, a segment of this name would be taken for that of a store which is being made. */
+    /** Under its temporary name, this segment would look like part of an interrupted store creation. */
     private static final String NEVER_KEPT = FileNames.segment(0);
 
     private final Disk disk;
@@ -28,9 +27,9 @@ final class SpareSegments {
     }
 
     /**
-     * Takes the name from a segment, as if it were deleted, and keeps the file.
+     * Renames a segment to a temporary name and keeps it as a spare.
      *
-     * @return false if there are enough, or the file is not as large as a segment becomes; nothing was done
+     * @return false, with nothing changed, if there are enough spares or the file is unsuitable
      */
     synchronized boolean keep(String segment) throws IOException {
         if (spares.size() == MOST
@@ -56,10 +55,10 @@ final class SpareSegments {
     }
 
     /**
-     * Makes one of them the file, aside, that is to become this segment. The name that it had is gone for good when this returns:
-     * if that came back after a crash, with what is going to be written, it would look like a damaged segment.
+     * Renames a spare to this segment's temporary name, durably. If a crash brought its old name back after it was
+     * overwritten, it would look like a corrupt segment.
      *
-     * @return false if there is none
+     * @return false if there is no spare
      */
     synchronized boolean moveTo(String segment) throws IOException {
         String spare = spares.poll();
@@ -71,11 +70,7 @@ final class SpareSegments {
         return true;
     }
 
-    /**
-     * Deletes one of them.
-     *
-     * @return whether there was one
-     */
+    /** Deletes one spare, and returns whether there was one. */
     synchronized boolean giveUp() throws IOException {
         String spare = spares.poll();
         if (spare == null) {
@@ -85,7 +80,6 @@ final class SpareSegments {
         return true;
     }
 
-    /** Deletes all of them. */
     synchronized void giveUpAll() throws IOException {
         while (!spares.isEmpty()) {
             giveUp();

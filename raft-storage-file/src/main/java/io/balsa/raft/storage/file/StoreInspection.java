@@ -119,7 +119,7 @@ public final class StoreInspection implements AutoCloseable {
             if (!files.contains(FileNames.IDENTITY)) {
                 throw new StorageException("there is no store in " + disk);
             }
-            // A store that has no such file was copied without it: nobody has used it since.
+            // A store without a lock file is a copy that no node has opened yet.
             lock = files.contains(FileNames.LOCK) ? named.lock(FileNames.LOCK) : Optional.of(() -> {});
             List<String> nameless = Founding.nameless(files);
             InspectedDisk inspected = new InspectedDisk(named, nameless);

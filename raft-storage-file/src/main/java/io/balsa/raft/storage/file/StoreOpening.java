@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The opening of a store: first everything is found out, and nothing changed; then it is put in order. */
+/** Opens a single-group store. It first reads and verifies everything, and only then repairs and cleans up. */
 final class StoreOpening {
 
     private final Disk disk;
     private final Settings settings;
     private final Request request;
     private final FileWatch watch;
-    private final Deque<Closeable> open = new ArrayDeque<>(); // what the store closes, the last one first
+    private final Deque<Closeable> open = new ArrayDeque<>(); // closed in reverse order of opening
 
     private StoreOpening(Disk disk, Settings settings, Request request) {
         this.disk = disk;
@@ -32,10 +32,10 @@ final class StoreOpening {
     }
 
     /**
-     * What the node announced before opening.
+     * The node's requests for the coming open.
      *
-     * @param resumeIndex where the state machine resumes; 0 if it needs the snapshot
-     * @param discardedStore the store whose log and snapshots are to be discarded
+     * @param resumeIndex the index at which the state machine resumes; 0 if it needs the snapshot
+     * @param discardedStore the id of the store whose log and snapshots are to be discarded
      */
     record Request(long resumeIndex, OptionalLong discardedStore) {}
 
@@ -52,10 +52,10 @@ final class StoreOpening {
         }
     }
 
-    /** A store that is there: whose it is, whether it was made just now, and what its making had left behind before. */
+    /** The store's identity, whether this call created the store, and how many temporary files were deleted first. */
     private record Found(IdentityFile identity, boolean founded, int deletedFiles) {}
 
-    /** Takes possession of the store on this disk; makes it if there is none. */
+    /** Locks and recovers the store on this disk, and creates it if there is none. */
     static OpenStore open(Disk disk, Settings settings, Request request, NodeIdentity asking, Membership founding)
             throws IOException {
         StoreOpening opening = new StoreOpening(disk, settings, request);
@@ -70,7 +70,7 @@ final class StoreOpening {
         }
     }
 
-    /** Takes the lock of the store, or says who has it. */
+    /** Takes the store's lock, or throws if the store is in use. */
     static Closeable lock(Disk disk) throws IOException {
         return disk.lock(FileNames.LOCK)
                 .orElseThrow(() -> new StorageException("the store in " + disk
@@ -104,7 +104,7 @@ final class StoreOpening {
         Examined examined = discardIfAsked(found.identity(), hardState, examine(found.identity(), hardState));
         RecoveredLog log = examined.log;
         SnapshotRecovery snapshots = examined.snapshots;
-        // Up to here nothing was changed, unless there was damage; from here on nothing is found out.
+        // Verification ends here. So far, only a creation, repair or discard has written to the disk.
         int deletedFiles = found.deletedFiles() + deleteUnfinished(disk);
         LogRepair repair = new LogRepair(disk, log);
         repair.repair();
@@ -140,10 +140,10 @@ final class StoreOpening {
     }
 
     /**
-     * What was found of log and snapshots.
+     * The recovered log and snapshots.
      *
-     * @param damage what was cut off the log, if anything was
-     * @param setAside where that is now
+     * @param damage the corruption that was removed from the log, if any
+     * @param setAside the files that hold the removed data
      */
     private record Examined(
             RecoveredLog log, SnapshotRecovery snapshots, Optional<CorruptionException> damage, List<String> setAside) {
@@ -157,7 +157,7 @@ final class StoreOpening {
         }
     }
 
-    /** Finds out what log and snapshots are; if they are damaged, cuts the damage off, as far as that is allowed. */
+    /** Recovers the log and snapshots. If they are corrupt and the settings allow it, removes the corrupt data. */
     private Examined examine(IdentityFile identity, HardStateFile hardState) throws IOException {
         List<String> files = disk.list();
         LogRecovery recovery = new LogRecovery(disk, identity.identity(), hardState.logSynced());
@@ -203,7 +203,7 @@ final class StoreOpening {
         return setAside.isEmpty() ? found : reexamine(identity.identity(), hardState, found.damage, setAside);
     }
 
-    /** What was mended is to be as good as what never was damaged. */
+    /** Recovers the store again after a repair or discard. It must now pass the checks of an intact store. */
     private Examined reexamine(
             NodeIdentity identity, HardStateFile hardState, Optional<CorruptionException> damage, List<String> setAside)
             throws IOException {
@@ -214,7 +214,7 @@ final class StoreOpening {
         return new Examined(log, snapshots, damage, setAside);
     }
 
-    /** Makes sure that there is an identity if there is anything of a store. */
+    /** Throws if the directory has store files but no identity. */
     static void requireIdentity(Disk disk, List<String> files) {
         requireNotRestoring(disk, files);
         if (!files.contains(FileNames.IDENTITY) && files.stream().anyMatch(FileNames::isStored)) {
@@ -230,7 +230,7 @@ final class StoreOpening {
         }
     }
 
-    /** Finds term and vote, which every store has. */
+    /** Opens the hard state, and throws if its file is missing. */
     static HardStateFile openHardState(Disk disk, NodeIdentity identity, List<String> files) throws IOException {
         if (!files.contains(FileNames.HARD_STATE)) {
             throw new CorruptionException(disk.toString(), FileNames.HARD_STATE, 0, 0, "the file is missing");
@@ -238,7 +238,7 @@ final class StoreOpening {
         return HardStateFile.open(disk, identity);
     }
 
-    /** Makes sure that no record of the log names a newer version of the hard state than the one that was found. */
+    /** Throws if a log record shows that a newer hard state than the recovered one was durable. */
     static void requireNewest(Disk disk, long hardStateVersion, RecoveredLog log) {
         if (log.hardStateVersion() > hardStateVersion) {
             throw new CorruptionException(
@@ -247,10 +247,10 @@ final class StoreOpening {
     }
 
     /**
-     * A snapshot that the log does not reach, or contradicts, was published and not yet installed; or it is of entries that
-     * were committed elsewhere before our disk had them. In either case it goes before the log.
+     * Installs the newest snapshot if the log lacks its last entry. Either a crash interrupted its installation, or it
+     * covers committed entries that this node had not synced. In both cases the snapshot takes precedence.
      *
-     * @return whether the log was dropped for it
+     * @return whether the log was dropped
      */
     private static boolean finishInstalling(
             Optional<SnapshotInfo> newest, HardStateFile hardState, LogSummary summary, StoredLog log)
@@ -289,7 +289,7 @@ final class StoreOpening {
                 promised);
     }
 
-    /** Deletes what was being made when a server crashed, and will never be finished. */
+    /** Deletes the temporary files that a crash left behind, and returns their number. */
     static int deleteUnfinished(Disk disk) throws IOException {
         int deleted = 0;
         for (String name : disk.list()) {

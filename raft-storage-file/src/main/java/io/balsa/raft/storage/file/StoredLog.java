@@ -7,14 +7,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** The log of an open store. Written by one thread, read by any. */
+/** The log of an open store. One thread writes; any thread may read. */
 final class StoredLog implements Closeable {
 
     private final RunIndex index;
     private final LogReader reader;
     private final LogSegments segments;
     private final LogWriter writer;
-    private LogPosition base; // the log begins after this, or later
+    private LogPosition base; // compaction may since have moved the start further
 
     private StoredLog(RecoveredLog log, LogReader reader, LogSegments segments, LogWriter writer) {
         this.index = log.index();
@@ -24,7 +24,7 @@ final class StoredLog implements Closeable {
         this.base = log.summary().base();
     }
 
-    /** Goes on where the recovered log ends. */
+    /** Opens the recovered log for appending. */
     static StoredLog open(Disk disk, NodeIdentity identity, long segmentBytes, RecoveredLog log, FileWatch watch)
             throws IOException {
         LogReader reader = new LogReader(disk, identity, log.segments());
@@ -43,12 +43,12 @@ final class StoredLog implements Closeable {
         segments.spares().exclude(name);
     }
 
-    /** Index of the last entry; if there is none, of the one before the first. */
+    /** The index of the last entry, or the base index if the log is empty. */
     long lastIndex() {
         return index.lastIndex();
     }
 
-    /** No entry can be written up to this index: a snapshot stands for them. */
+    /** The index up to which a snapshot has replaced the log. No entry can be written at or below it. */
     long baseIndex() {
         return base.index();
     }
@@ -79,7 +79,7 @@ final class StoredLog implements Closeable {
         }
     }
 
-    /** The segments that nobody writes to any more, by the offsets at which they begin, in their order. */
+    /** The base offsets of all segments except the active one, in order. */
     List<Long> finishedSegments() {
         return reader.finishedSegments();
     }
@@ -88,18 +88,18 @@ final class StoredLog implements Closeable {
         return reader.hasSegment(segment);
     }
 
-    /** The last entry that is lost with this segment and those before it. */
+    /** The last index in this segment or an earlier one. A snapshot up to it makes the segment obsolete. */
     long lastIndexOf(long segment) {
         return reader.segmentAfter(segment).map(index::lastIndexBefore).orElse(0L);
     }
 
-    /** Whether the log, with what a snapshot stands for before it, has this very entry, or had it. */
+    /** Whether the log contains this entry, or contained it before compaction. */
     boolean has(LogPosition position) throws IOException {
         if (position.index() <= base.index()) {
             return position.index() < base.index() || position.equals(base);
         }
         if (position.index() < index.firstIndex()) {
-            return true; // since the store was opened, the log was compacted, and only what is committed is
+            return true; // compacted since the store was opened, and so committed
         }
         return position.index() <= index.lastIndex() && termAt(position.index()) == position.term();
     }
@@ -109,8 +109,8 @@ final class StoredLog implements Closeable {
     }
 
     /**
-     * Lets a durable snapshot that ends at this position stand for everything before. If the log has that entry, what
-     * follows stays; else the whole log is dropped and goes on after it, durably when this returns.
+     * Replaces the log up to the position of a durable snapshot. If the log contains that entry, later entries stay.
+     * Otherwise the whole log is dropped, durably.
      */
     void install(LogPosition snapshot, long hardStateVersion) throws IOException {
         if (!has(snapshot)) {
@@ -120,12 +120,12 @@ final class StoredLog implements Closeable {
         compact(snapshot.index());
     }
 
-    /** Lets go of files that have nothing but entries up to this index, which a durable snapshot covers. */
+    /** Removes the segments whose entries all lie at or below this index, which a durable snapshot covers. */
     void compact(long upTo) throws IOException {
         segments.compact(upTo);
     }
 
-    /** Notes durably that the log ends here in good order. */
+    /** Durably records a clean shutdown. */
     void markClosed(long hardStateVersion) throws IOException {
         writer.markClosed(hardStateVersion);
     }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** An open snapshot of either format. It returns only verified bytes. For one thread. */
+/** An open snapshot of either format. It returns only verified bytes. Not thread-safe. */
 abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotReader, FileSetReader {
 
     final Disk disk;

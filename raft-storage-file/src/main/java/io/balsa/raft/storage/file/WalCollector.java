@@ -27,7 +27,10 @@ final class WalCollector {
         this.store = store;
     }
 
-    /** Collects up to this segment, which reveals the groups that have corrupt entries in it. For any thread. */
+    /**
+     * Schedules collection up to this segment, which reveals the groups with corrupt entries in it. Any thread may call
+     * it.
+     */
     void onCorruptSegment(int segment) {
         store.segments.onCorrupt(segment);
         corruptThrough.accumulateAndGet(segment, Math::max);
@@ -45,7 +48,7 @@ final class WalCollector {
         }
         int segmentBytes = store.parts.settings().segmentBytes();
         long budget =
-                Math.min(STEP_BYTES, segmentBytes / 4) + 2 * store.writer.takeAppendedBytes(); // outpaces the groups
+                Math.min(STEP_BYTES, segmentBytes / 4) + 2 * store.writer.takeAppendedBytes(); // outpaces the appends
         while (budget > 0 && isDue()) {
             WalSegments.Sealed oldest = store.segments.sealed().get(0);
             if (store.segments.liveBytes(oldest.number()) == 0) {
@@ -55,7 +58,7 @@ final class WalCollector {
                 try {
                     budget -= copy(oldest.number(), Math.min(budget, STEP_BYTES));
                 } catch (StorageFullException e) {
-                    return false; // the groups learn of it from hasRoom
+                    return false; // hasRoom reports the full disk to the groups
                 }
             }
         }
@@ -110,7 +113,10 @@ final class WalCollector {
         }
     }
 
-    /** Whatever made the segment's records dead becomes durable first: copies, truncations, bases and tombstones. */
+    /**
+     * Removes a segment. Everything that made its records obsolete becomes durable first: copies, truncations, bases
+     * and tombstones.
+     */
     private void retire(WalSegments.Sealed segment) {
         remaining.clear();
         store.writer.sync();

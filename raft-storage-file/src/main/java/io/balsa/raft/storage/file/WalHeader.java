@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The header of a record in the shared log; docs/storage-shared.md has the layout.
  *
- * @param synced the log was durable up to this offset before the record was written
- * @param catalogVersion likewise, the catalog
+ * @param synced the log offset that was durable before the record was written
+ * @param catalogVersion the catalog version that was durable before the record was written
  */
 record WalHeader(WalMark at, long synced, long catalogVersion, int length, int bodyChecksum, WalLabel label) {
 

@@ -4,7 +4,10 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 
-/** What a record of the shared log holds. A run's label is stored twice: in its header and in a later summary. */
+/**
+ * Describes the contents of a record in the shared log. A run's label is stored twice: in its header and in a later
+ * summary.
+ */
 record WalLabel(int kind, int group, int epoch, long first, int count, long term, boolean membership) {
 
     static final int BYTES = 32;

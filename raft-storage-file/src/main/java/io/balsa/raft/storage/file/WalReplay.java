@@ -15,10 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * One pass over the shared log, which finds each group's runs and the log's end. Changes nothing.
+ * One pass over the shared log, which finds each group's runs and the log's end. Writes nothing.
  *
- * <p>An invalid record ends the log unless the catalog or a later header shows that it was synced. Then it is corrupt, and is
- * replayed without a body, from the label in its header or in a summary. Sequence numbers reveal runs that have neither.
+ * <p>An invalid record ends the log, unless the catalog or a later header shows that it was synced. In that case it is
+ * corrupt, and is replayed without a body, using the label from its header or from a summary. If both labels are lost,
+ * the gap in the sequence numbers reveals the run, but not its group.
  */
 final class WalReplay {
 
@@ -28,7 +29,7 @@ final class WalReplay {
     private final CatalogImage catalog;
     private final WalScan scan;
     private final Map<Integer, NavigableMap<Long, WalRun>> runs = new HashMap<>();
-    private final NavigableMap<Integer, Pending> pending = new TreeMap<>(); // by sequence, counted from applied
+    private final NavigableMap<Integer, Pending> pending = new TreeMap<>(); // keyed by sequence minus "applied"
     private final List<WalSegments.Sealed> sealed = new ArrayList<>();
     private final List<Long> tornHeaders = new ArrayList<>();
     private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first of each segment
@@ -209,7 +210,7 @@ final class WalReplay {
         return unattributed;
     }
 
-    /** By segment; includes corruption of dead records. */
+    /** The first corruption in each segment, including that of obsolete records. */
     SortedMap<Integer, CorruptionException> corruption() {
         return corruption;
     }

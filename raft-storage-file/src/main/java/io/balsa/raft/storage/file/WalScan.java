@@ -7,7 +7,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the shared log's records through a window. Missing segments read as empty. For one thread. */
+/** Reads the shared log's records through a window. Missing segments read as empty. Not thread-safe. */
 final class WalScan implements Closeable {
 
     private static final int WINDOW_BYTES = 256 * 1024;
@@ -61,7 +61,7 @@ final class WalScan implements Closeable {
         return Optional.empty();
     }
 
-    /** Whether a read error has hit these bytes, which the previous call asked for. */
+    /** Whether the previous call failed to read any of these bytes. */
     boolean isUnreadable(long offset, long length) {
         return WalMark.segmentOf(offset) == segment && badBlocks.overlaps(WalMark.positionOf(offset), length);
     }

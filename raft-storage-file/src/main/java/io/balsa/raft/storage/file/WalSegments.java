@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The segments of the shared log: how much of each is live, and reads through handles that the writer does not use. Thread-safe. */
+/**
+ * The segments of the shared log. Tracks the live bytes of each, and reads runs through handles that the writer does
+ * not use. Thread-safe.
+ */
 final class WalSegments implements Closeable {
 
     private static final int MAX_OPEN_FILES = 8;
@@ -57,7 +60,7 @@ final class WalSegments implements Closeable {
         corruptThrough.accumulateAndGet(segment, Math::max);
     }
 
-    /** Such a file is not reused: a write to part of a bad block would fail. */
+    /** Whether the segment must not be reused, because a write to part of a bad block would fail. */
     boolean mayBeCorrupt(int segment) {
         return segment <= corruptThrough.get();
     }

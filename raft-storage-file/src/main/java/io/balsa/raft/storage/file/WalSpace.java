@@ -30,7 +30,7 @@ final class WalSpace {
                 new Reserve(disk, SharedNames.COLLECTION_RESERVE, segmentBytes + Preallocation.reserve(segmentBytes));
     }
 
-    /** Whether {@link #isFull} is current. Neither needs the lock. */
+    /** Whether {@link #isFull} is up to date. Neither method needs the lock. */
     boolean isProbed() {
         return probed;
     }
@@ -39,7 +39,7 @@ final class WalSpace {
         return full;
     }
 
-    /** Thousands of groups ask for space, so a failed probe stands until this call. */
+    /** Allows another probe. Thousands of groups ask for space, so a failed probe is cached until this call. */
     void allowProbe() {
         if (full) {
             probed = false;

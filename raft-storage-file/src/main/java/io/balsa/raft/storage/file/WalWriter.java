@@ -76,9 +76,9 @@ final class WalWriter implements Closeable {
     }
 
     /**
-     * Adds a run, or without one the record that it is lost.
+     * Appends a run. If {@code run} is empty, appends a record without a body, which marks the run as lost.
      *
-     * @throws StorageFullException if nothing was added for lack of space
+     * @throws StorageFullException if the disk is full; nothing was appended
      */
     synchronized WalRun append(WalLabel label, Optional<EntryRun> run) {
         int length = run.isPresent() ? run.get().sizeBytes() : 0;
@@ -134,7 +134,9 @@ final class WalWriter implements Closeable {
         }
     }
 
-    /** Includes the summary and the end record, so that sealing and closing need no space. */
+    /**
+     * The segment size needed for this body, a summary and the end record, so that sealing and closing need no space.
+     */
     private long sizeWith(int length) {
         return end.position()
                 + WalHeader.recordBytes(length)
@@ -156,7 +158,10 @@ final class WalWriter implements Closeable {
         }
     }
 
-    /** The next segment is durable before the end record, and that before any record in the next segment. */
+    /**
+     * Ends the active segment. The next one must be durable already, and the end record is synced before that is
+     * written to.
+     */
     private void seal() throws IOException {
         summarize();
         WalMark last = end;

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
-/** A change of a {@link FaultyDisk} that is not durable yet: of a file if {@code bytes} is there, else of names. */
+/**
+ * An unsynced change to a {@link FaultyDisk}: to a file's contents if {@code bytes} is present, otherwise to the
+ * directory.
+ */
 record Change(
         Inode inode,
         Optional<byte[]> bytes,
@@ -17,7 +20,7 @@ record Change(
         return new Change(inode, Optional.of(bytes), position, false, Optional.empty(), Optional.empty());
     }
 
-    /** The file ends at this position, if it was longer. */
+    /** Truncates the file at this position. */
     static Change ofCut(Inode inode, long position) {
         return new Change(inode, Optional.of(new byte[0]), position, true, Optional.empty(), Optional.empty());
     }
@@ -26,7 +29,7 @@ record Change(
         return new Change(inode, Optional.empty(), 0, false, removed, added);
     }
 
-    /** Lets everybody see the change. */
+    /** Makes the change visible to reads. */
     void showIn(Map<String, Inode> names) {
         if (bytes.isPresent()) {
             inode.visible = written(inode.visible, bytes.get());

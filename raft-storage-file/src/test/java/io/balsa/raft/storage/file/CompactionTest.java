@@ -24,7 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A log in files that is compacted")
+@DisplayName("A compacted log")
 class CompactionTest {
 
     @TempDir
@@ -56,7 +56,7 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("stays small however long it goes on, and holds no files that are gone")
+    @DisplayName("keeps few files, and closes the deleted ones")
     void staysSmall() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
@@ -81,8 +81,8 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("keeps every segment that has an entry which is still needed, and the last one always")
-    void keepsWhatIsNeeded() {
+    @DisplayName("keeps the active segment and every segment with a needed entry")
+    void keepsNeededSegments() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
         open(storage);
@@ -105,8 +105,8 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("goes from the oldest file on, each durably before the next; two are kept, to be written over")
-    void deletesFromTheOldestOn() {
+    @DisplayName("removes segments oldest first, each durably, and keeps two for reuse")
+    void removesOldestFirst() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
         open(storage);
@@ -132,8 +132,8 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("begins, after the entry its first segment begins after was replaced, where it is known for good")
-    void beginsWhereItIsKnown() {
+    @DisplayName("moves its base forward if the base entry was replaced")
+    void movesAReplacedBase() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
         open(storage);
@@ -156,8 +156,8 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("is not mistaken for a damaged one, once a longer one was dropped for a snapshot")
-    void isDroppedForASnapshot() {
+    @DisplayName("reopens without corruption after a snapshot replaced a longer log")
+    void reopensAfterAnInstall() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
         open(storage);
@@ -168,7 +168,7 @@ class CompactionTest {
 
         install(storage, new LogPosition(5, 2));
 
-        assertThat(segments(disk)).as("nothing of the old one is left").hasSize(1);
+        assertThat(segments(disk)).as("the old segments are gone").hasSize(1);
         storage.append(run(6, 2, "new"));
         storage.close();
         StoredState state = open(storageOn(disk));
@@ -177,8 +177,8 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("is read by another thread, which gets entries, or hears that they are gone")
-    void isReadMeanwhile() throws ExecutionException, InterruptedException {
+    @DisplayName("gives a concurrent reader the entries, or reports that they were compacted")
+    void servesConcurrentReads() throws ExecutionException, InterruptedException {
         FileStorage storage = storageOn(new NioDisk(directory.resolve("busy")));
         open(storage);
         storage.append(run(1, 1, "1"));
@@ -220,8 +220,8 @@ class CompactionTest {
     }
 
     @Test
-    @DisplayName("tells where it begins if it is read before that")
-    void tellsWhereItBegins() {
+    @DisplayName("names its first entry when a read asks for an earlier one")
+    void refusesAReadBelowItsStart() {
         FileStorage storage = storageOn(new FaultyDisk());
         open(storage);
         install(storage, new LogPosition(100, 3));

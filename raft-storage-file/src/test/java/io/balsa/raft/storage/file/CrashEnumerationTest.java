@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The power is cut at every operation, and the disk keeps what it likes of what was not synced")
+@DisplayName("A power cut at any operation")
 class CrashEnumerationTest {
 
     private static final int DRAWS = 4;
@@ -51,7 +51,7 @@ class CrashEnumerationTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("all that was synced is found, nothing is invented, and what was found stays")
+    @DisplayName("loses no synced data and invents none, and the recovered state is durable")
     void everyOperationOfTheScript(Crash mode) {
         int crashes = enumerate(FaultyDisk::new, Workload::script, mode, this::recoverAndGoOn);
 
@@ -61,8 +61,8 @@ class CrashEnumerationTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("the same holds while snapshots are taken, received and installed, and the log is compacted")
-    void everyOperationOfTheScriptOfSnapshots(Crash mode) {
+    @DisplayName("is survived while snapshots are taken, received and installed, and the log is compacted")
+    void everyOperationWithSnapshots(Crash mode) {
         int crashes = enumerate(FaultyDisk::new, Workload::snapshots, mode, this::recoverAndGoOn);
 
         assertThat(crashes).isGreaterThan(150);
@@ -71,8 +71,8 @@ class CrashEnumerationTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("the same holds while the log goes on in files that it has let go of")
-    void everyOperationOfAReuse(Crash mode) {
+    @DisplayName("is survived while segment files are reused")
+    void everyOperationWithReusedSegments(Crash mode) {
         int crashes = enumerate(FaultyDisk::new, Workload::reusing, mode, this::recoverAndGoOn);
 
         assertThat(crashes).isGreaterThan(100);
@@ -81,8 +81,7 @@ class CrashEnumerationTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName(
-            "a transfer that a crash interrupted goes on, and whatever the disk kept, ends with what was announced")
+    @DisplayName("lets an interrupted transfer resume and yield the announced snapshot")
     void everyOperationOfATransfer(Crash mode) {
         enumerate(FaultyDisk::new, Workload::snapshots, mode, (workload, crashed) -> {
             FileStorage storage = FileStorage.builder(crashed)
@@ -103,8 +102,8 @@ class CrashEnumerationTest {
     @Tag("soak")
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    @DisplayName("the same holds for stories drawn at random")
-    void everyOperationOfRandomStories(long seed) {
+    @DisplayName("is survived in random scripts")
+    void everyOperationOfRandomScripts(long seed) {
         for (Crash mode : Crash.values()) {
             enumerate(FaultyDisk::new, workload -> workload.random(new Random(seed)), mode, this::recoverAndGoOn);
         }
@@ -113,7 +112,7 @@ class CrashEnumerationTest {
     @Tag("soak")
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    @DisplayName("and for stories with snapshots drawn at random")
+    @DisplayName("is survived in random scripts with snapshots")
     void everyOperationOfRandomSnapshots(long seed) {
         for (Crash mode : Crash.values()) {
             enumerate(FaultyDisk::new, workload -> workload.randomSnapshots(chance(seed)), mode, this::recoverAndGoOn);
@@ -121,7 +120,7 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("a disk that ignores force is noticed")
+    @DisplayName("exposes a disk that ignores file syncs")
     void noticesADiskThatIgnoresForce() {
         assertThatThrownBy(() -> enumerate(
                         () -> new FaultyDisk().ignoringForce(), Workload::script, Crash.LOSE_ALL, this::recoverAndGoOn))
@@ -129,8 +128,8 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("a disk that ignores the sync of its directory is noticed")
-    void noticesADiskThatIgnoresTheSyncOfItsDirectory() {
+    @DisplayName("exposes a disk that ignores directory syncs")
+    void noticesADiskThatIgnoresDirectorySyncs() {
         assertThatThrownBy(() -> enumerate(
                         () -> new FaultyDisk().ignoringDirectorySync(),
                         Workload::script,
@@ -140,7 +139,7 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("whatever operation fails, the storage refuses to go on, and the next start finds what was synced")
+    @DisplayName("replaced by an I/O error stops the storage and loses no synced data")
     void everyOperationFails() {
         FaultyDisk sound = new FaultyDisk();
         new Workload(sound).script();
@@ -155,14 +154,14 @@ class CrashEnumerationTest {
 
             int count = disk.trace().size();
             assertThatThrownBy(workload::goOn).isInstanceOf(RuntimeException.class);
-            assertThat(disk.trace()).as("nothing is tried again").hasSize(count);
+            assertThat(disk.trace()).as("nothing is retried").hasSize(count);
             recoverAndGoOn(workload, disk.crash(Crash.PROCESS_ONLY, new Random(0)));
         }
     }
 
     @Test
-    @DisplayName("whatever operation of the story of snapshots fails, the next start finds what was promised")
-    void everyOperationOfTheScriptOfSnapshotsFails() {
+    @DisplayName("replaced by an I/O error loses no synced data or committed snapshot")
+    void everyOperationWithSnapshotsFails() {
         FaultyDisk sound = new FaultyDisk();
         new Workload(sound).snapshots();
         int failures = 0;
@@ -178,11 +177,11 @@ class CrashEnumerationTest {
             recoverAndGoOn(workload, disk.crash(Crash.LOSE_ALL, new Random(0)));
         }
         assertThat(failures)
-                .as("only what is deleted later may fail in silence")
+                .as("only the deletion of surplus files may fail silently")
                 .isGreaterThan(sound.trace().size() - 10);
     }
 
-    /** Cuts the power at every operation of the story, and shows each disk that is left to {@code check}. */
+    /** Cuts the power at every operation of the script, and passes each resulting disk to {@code check}. */
     private static int enumerate(
             Supplier<FaultyDisk> disks, Story story, Crash mode, BiConsumer<Workload, FaultyDisk> check) {
         int operation = 0;
@@ -230,7 +229,7 @@ class CrashEnumerationTest {
                         .toList());
 
         FaultyDisk again = crashed.crash(Crash.LOSE_ALL, new Random(0));
-        assertThat(contentsOf(again)).as("what was found is durable").isEqualTo(found);
+        assertThat(contentsOf(again)).as("the recovered state is durable").isEqualTo(found);
 
         FaultyDisk next = again.crash(Crash.LOSE_ALL, new Random(0));
         FileStorage storage = FileStorage.builder(next)

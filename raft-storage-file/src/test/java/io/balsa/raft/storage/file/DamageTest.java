@@ -19,7 +19,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A store whose files were damaged")
+@DisplayName("A corrupt store without repair from peers")
 class DamageTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
@@ -67,20 +67,20 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("that was closed: a file that is gone is missed")
-    void everyFileGone() {
+    @DisplayName("reports any missing file after a clean close")
+    void everyFileMissing() {
         FaultyDisk sound = closedStore();
         for (String file : sound.list().stream().filter(FileNames::isStored).toList()) {
             FaultyDisk disk = sound.copy();
             disk.remove(file);
-            // Of what is missing at the front it is not known what it was called, only where it is missing.
+            // The name of a missing first segment is unknown, so the report names the next one.
             String named = file.equals(FIRST_SEGMENT) ? secondSegment(sound) : file;
             assertThat(corruptionOf(disk).file()).isEqualTo(named);
         }
     }
 
     @Test
-    @DisplayName("that was closed: a sector of zeros or of noise is reported or harmless")
+    @DisplayName("reports a zeroed or random sector after a clean close, unless it changes nothing")
     void everySectorLost() {
         FaultyDisk sound = closedStore();
         Contents expected = contentsOf(sound.copy());
@@ -111,7 +111,7 @@ class DamageTest {
         return noise;
     }
 
-    /** 1 if the damage was reported, 0 if the contents are the same. */
+    /** Returns 1 if the corruption was reported, and 0 if the contents are unchanged. */
     private static int expectSameOrReport(FaultyDisk disk, Contents expected, String what) {
         Contents found;
         try {
@@ -124,8 +124,8 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("in the middle of the log: the report names file, offset, index, and what to do")
-    void damageInTheMiddle() {
+    @DisplayName("reports the file, offset, index and remedy for corruption in the middle of the log")
+    void corruptionInTheMiddle() {
         FaultyDisk disk = crashedStore();
         long second = FIRST_RECORD + recordBytes(1, "a", "b");
         flip(disk, FIRST_SEGMENT, second + RecordHeader.BYTES + 30);
@@ -143,8 +143,8 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("in the last batch of a store that was not closed: that looks like a torn write, and is cut")
-    void damageInTheLastBatch() {
+    @DisplayName("truncates a corrupt last batch after a crash, because it looks like a torn write")
+    void corruptionInTheLastBatch() {
         FaultyDisk disk = crashedStore();
         long third = FIRST_RECORD + recordBytes(1, "a", "b") + recordBytes(3, "c", "d");
         flip(disk, FIRST_SEGMENT, third + RecordHeader.BYTES + 30);
@@ -153,11 +153,11 @@ class DamageTest {
 
         assertThat(found.entries()).hasSize(4);
         byte[] rest = Arrays.copyOfRange(disk.bytes(FIRST_SEGMENT), (int) third, Workload.SEGMENT_BYTES);
-        assertThat(rest).as("what was cut can never come back").containsOnly(0);
+        assertThat(rest).as("the torn tail is zeroed").containsOnly(0);
     }
 
     @Test
-    @DisplayName("in an unsynced batch: sound records behind a torn one are cut with it")
+    @DisplayName("truncates the intact records that follow a torn one in the last batch")
     void tornBatch() {
         FaultyDisk disk = crashedStore();
         FileStorage storage = FileStorage.on(disk);
@@ -174,7 +174,7 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("without its identity is not taken for a new one")
+    @DisplayName("is not mistaken for a new store if its identity is missing")
     void missingIdentity() {
         FaultyDisk disk = closedStore();
         disk.remove(FileNames.IDENTITY);
@@ -183,7 +183,7 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("with one slot of the hard state gone after a close has lost nothing")
+    @DisplayName("loses nothing with one corrupt hard-state slot after a clean close")
     void oneSlotAfterAClose() {
         for (int slot = 0; slot < 2; slot++) {
             FaultyDisk disk = closedStore();
@@ -195,10 +195,10 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("with the newest term gone, which a record names, is refused")
+    @DisplayName("is refused if a record refers to a lost hard state")
     void newestSlotLost() {
         FaultyDisk disk = crashedStore();
-        // Both slots were written when the store was made; the one vote went to the other slot of the two.
+        // Creation wrote version 1 to both slots, and the vote wrote version 2 to one of them.
         byte[] bytes = disk.bytes(FileNames.HARD_STATE);
         int newest = bytes[103] == 2 ? 0 : HardStateFile.SLOT_DISTANCE;
         flip(disk, FileNames.HARD_STATE, newest + 105L);
@@ -207,7 +207,7 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("with the newest term gone, which a torn record names, is refused")
+    @DisplayName("is refused if a torn record refers to a lost hard state")
     void newestSlotLostThatATornRecordNames() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
@@ -225,7 +225,7 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("with both slots gone is refused")
+    @DisplayName("is refused if both hard-state slots are corrupt")
     void bothSlotsLost() {
         FaultyDisk disk = closedStore();
         flip(disk, FileNames.HARD_STATE, 100);
@@ -235,7 +235,7 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("with a segment of another store in it is refused")
+    @DisplayName("is refused if it holds another store's segment")
     void foreignSegment() {
         FaultyDisk disk = closedStore();
         FaultyDisk other = new FaultyDisk();
@@ -246,8 +246,8 @@ class DamageTest {
     }
 
     @Test
-    @DisplayName("while it is open: a read of a damaged record is refused")
-    void damageWhileOpen() {
+    @DisplayName("fails the read of a record that was corrupted while the store was open")
+    void corruptionWhileOpen() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
         open(storage);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A directory that cannot be used is refused in one sentence, and left as it is")
+@DisplayName("A store's directory")
 class DirectoryTest {
 
     @TempDir
@@ -60,7 +60,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("because it belongs to another cluster")
+    @DisplayName("is refused, unchanged, if it belongs to another cluster")
     void otherCluster() throws IOException {
         makeStore();
 
@@ -71,7 +71,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("because it belongs to another node")
+    @DisplayName("is refused, unchanged, if it belongs to another node")
     void otherNode() throws IOException {
         makeStore();
 
@@ -82,7 +82,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("because a later version wrote it")
+    @DisplayName("is refused, unchanged, if it has a newer format")
     void newerFormat() throws IOException {
         makeStore();
         Path identity = directory.resolve(FileNames.IDENTITY);
@@ -96,7 +96,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("because another server uses it, be it in the same process")
+    @DisplayName("is refused while another node uses it, even in the same process")
     void inUse() {
         FileStorage first = FileStorage.open(directory);
         open(first);
@@ -112,7 +112,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("because it is a file")
+    @DisplayName("is refused, unchanged, if it is a regular file")
     void notADirectory() throws IOException {
         Path file = Files.writeString(directory.resolve("file"), "not a store");
 
@@ -123,7 +123,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("because its files are directories")
+    @DisplayName("is refused if its lock file is a directory")
     void unreadable() throws IOException {
         Files.createDirectory(directory.resolve(FileNames.LOCK));
 
@@ -133,7 +133,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("but may be tried again when what was wrong is put right")
+    @DisplayName("can be opened by the same storage once the obstacle is gone")
     void mayBeTriedAgain() {
         FileStorage first = FileStorage.open(directory);
         open(first);
@@ -147,8 +147,8 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("while directories that are missing are made")
-    void makesDirectories() {
+    @DisplayName("is created with its missing parents")
+    void createsMissingParents() {
         Path deep = directory.resolve("a").resolve("b");
 
         FileStorage storage = FileStorage.open(deep);
@@ -159,8 +159,8 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("while files of others in it do not matter")
-    void ignoresFilesOfOthers() throws IOException {
+    @DisplayName("may hold unrelated files")
+    void ignoresUnrelatedFiles() throws IOException {
         Files.writeString(directory.resolve("README"), "ours");
         Files.createDirectory(directory.resolve("lost+found"));
 
@@ -172,7 +172,7 @@ class DirectoryTest {
     @Test
     @Tag("long")
     @DisabledOnOs(OS.WINDOWS)
-    @DisplayName("while the name of one that an interrupted start created is made durable")
+    @DisplayName("gets a durable name even if an interrupted start created it")
     void syncsTheNameOfAnExistingDirectory() throws IOException {
         Path store = Files.createDirectory(directory.resolve("store"));
         Path syncs = directory.resolve("syncs.jfr");

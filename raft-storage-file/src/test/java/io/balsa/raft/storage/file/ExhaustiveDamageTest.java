@@ -26,11 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Everything that can be damaged in a small store is damaged, one thing at a time. A store that refuses damage must then be
- * found as it was, or say what is wrong; one that is mended must hold a beginning of what it held, and know that there was more.
+ * Corrupts a small store in every possible place, one at a time. With repair disabled, the store must open unchanged or
+ * report the corruption. With repair enabled, it must hold a prefix of its log and record that entries were lost.
  */
 @Tag("soak")
-@DisplayName("Every byte of every file of a store is flipped, and every file is cut at every length")
+@DisplayName("A store never returns a wrong entry or silently loses one")
 class ExhaustiveDamageTest {
 
     private enum Verdict {
@@ -40,10 +40,10 @@ class ExhaustiveDamageTest {
     }
 
     /**
-     * A store, and what it holds.
+     * A store and its contents.
      *
-     * @param story how it came to that
-     * @param torn what it holds at least if its very last batch is taken for torn; nothing if it was closed
+     * @param story the workload that wrote it
+     * @param torn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
      */
     private record Sample(String name, Workload story, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
 
@@ -73,7 +73,7 @@ class ExhaustiveDamageTest {
 
         void print(Sample sample, String what) {
             System.out.printf(
-                    "%s, %s: %d damages; refusing: %s; mending: %d opened with less (of %d nobody can tell how much less),"
+                    "%s, %s: %d corruptions; without repair: %s; with repair: %d lost entries (%d an unknown number),"
                             + " %d had lost no entry, %d refused%n",
                     sample, what, damages, refusing, mended, unknown, lostNothing, refused);
         }
@@ -119,7 +119,7 @@ class ExhaustiveDamageTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("samples")
-    @DisplayName("a byte is flipped: never a wrong entry, never a silent loss")
+    @DisplayName("when any byte is flipped")
     void everyByte(Sample sample) {
         Counts counts = new Counts();
         for (String file : sample.disk.list()) {
@@ -142,7 +142,7 @@ class ExhaustiveDamageTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("samples")
-    @DisplayName("a file is cut short: never a wrong entry, never a silent loss")
+    @DisplayName("when any file is truncated at any length")
     void everyLength(Sample sample) {
         Counts counts = new Counts();
         for (String file : sample.disk.list()) {
@@ -185,7 +185,10 @@ class ExhaustiveDamageTest {
         return Verdict.TORN_TAIL;
     }
 
-    /** What is refused is opened with less, which it knows, or refused here as well; and twice with the same result. */
+    /**
+     * Opens a refused store with repair enabled. It must be refused again or record its loss, and reopen with the same
+     * state.
+     */
     private static void mending(Sample sample, Counts counts, FaultyDisk disk, String what) {
         FileStorage storage = storage(disk, true);
         StoredState found;

@@ -14,29 +14,29 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A disk in memory that knows what was made durable, and what was merely written. The power can be cut before any
- * operation that changes something; {@link #crash} then is the disk that the next start finds.
+ * An in-memory disk that distinguishes durable from merely written data. The power can be cut at any modifying
+ * operation; {@link #crash} then returns the disk that the next startup finds.
  */
 final class FaultyDisk implements Disk {
 
-    /** What becomes of writes that were not made durable. */
+    /** What happens to unsynced writes in a crash. */
     enum Crash {
-        /** The process dies, the system goes on: everything is there, but no more durable than it was. */
+        /** Only the process dies: all writes stay visible, and unsynced ones stay unsynced. */
         PROCESS_ONLY,
         LOSE_ALL,
         KEEP_ALL,
         KEEP_PREFIX,
-        /** As before, and the write that comes next reaches the disk in part: any of its sectors. */
+        /** Like {@link #KEEP_PREFIX}, plus random sectors of the next write. */
         TEAR_SECTORS,
-        /** As before, but the write breaks off at any byte. */
+        /** Like {@link #KEEP_PREFIX}, plus a random prefix of the next write. */
         TEAR_BYTES,
-        /** Any sectors of any writes, and any changes of names. */
+        /** Keeps random sectors of all writes, and random directory changes. */
         KEEP_RANDOM,
-        /** As before, and where a file was growing there is garbage. */
+        /** Like {@link #KEEP_RANDOM}, with garbage in the lost sectors of a file that was growing. */
         GARBAGE
     }
 
-    /** The power went off. */
+    /** Thrown by the operation that the power cut hits, and by all later ones. */
     static final class PowerCut extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -55,31 +55,31 @@ final class FaultyDisk implements Disk {
     private int mostOpenFiles;
     private long zerosWritten;
 
-    /** Cuts the power before the operation of this number, counted from 0, becomes durable or returns. */
+    /** Cuts the power before this operation, counted from 0, becomes durable or returns. */
     FaultyDisk cutPowerAt(int operation) {
         powerCutAt = operation;
         return this;
     }
 
-    /** Lets the operation of this number fail, once; besides those of earlier calls. */
+    /** Makes this operation fail once. Repeated calls add further failures. */
     FaultyDisk failAt(int operation) {
         failuresAt.add(operation);
         return this;
     }
 
-    /** Makes this a disk that claims to force, and does not. */
+    /** Makes file syncs succeed without doing anything. */
     FaultyDisk ignoringForce() {
         forceIgnored = true;
         return this;
     }
 
-    /** Makes this a disk that claims to sync its directory, and does not. */
+    /** Makes directory syncs succeed without doing anything. */
     FaultyDisk ignoringDirectorySync() {
         directorySyncIgnored = true;
         return this;
     }
 
-    /** The operations that changed something, or made it durable. */
+    /** The modifying operations and syncs so far. */
     List<String> trace() {
         return trace;
     }
@@ -92,15 +92,15 @@ final class FaultyDisk implements Disk {
         return mostOpenFiles;
     }
 
-    /** By how much files were filled with zeros ahead of the writing, in bytes. */
+    /** The number of bytes preallocated so far. */
     long zerosWritten() {
         return zerosWritten;
     }
 
-    /** The contents of a file as they are now: to look at, and to damage. */
+    /** A file's visible contents. The caller may modify the array to corrupt them. */
     byte[] bytes(String name) {
         Inode inode = inode(name);
-        inode.visible = inode.visible.clone(); // as copies of the disk have the old array
+        inode.visible = inode.visible.clone(); // copies of the disk share the old array
         return inode.visible;
     }
 
@@ -118,12 +118,12 @@ final class FaultyDisk implements Disk {
         durableNames.remove(name);
     }
 
-    /** A disk of its own with the same contents, all durable. */
+    /** An independent disk with the same contents, all durable. */
     FaultyDisk copy() {
         return crash(Crash.KEEP_ALL, new Random(0));
     }
 
-    /** All names and contents, to be compared. */
+    /** All names and contents, in a comparable form. */
     Map<String, List<Byte>> contents() {
         Map<String, List<Byte>> contents = new TreeMap<>();
         names.forEach((name, inode) -> {
@@ -136,7 +136,7 @@ final class FaultyDisk implements Disk {
         return contents;
     }
 
-    /** The disk after a crash; this one is left as it is. */
+    /** Returns the disk after a crash, and leaves this one unchanged. */
     FaultyDisk crash(Crash mode, Random random) {
         FaultyDisk after = new FaultyDisk();
         IdentityHashMap<Inode, Inode> copies = new IdentityHashMap<>();
@@ -188,7 +188,7 @@ final class FaultyDisk implements Disk {
         return failuresAt.contains(number);
     }
 
-    /** If the power goes off while this is done, nobody is told, and yet it may have been done. */
+    /** Applies a change. If the power is cut during it, the call throws, but the change may still survive. */
     private void change(String operation, Change change) throws IOException {
         if (begin(operation)) {
             throw new IOException("Input/output error");
@@ -313,7 +313,7 @@ final class FaultyDisk implements Disk {
             if (forceIgnored) {
                 return;
             }
-            // After a failed sync the system takes its pages for clean: a second sync would do nothing, and succeed.
+            // A failed sync marks the pages clean, so a second sync would write nothing and succeed.
             for (Change change : List.copyOf(pending)) {
                 if (change.bytes().isPresent() && change.inode() == inode) {
                     pending.remove(change);

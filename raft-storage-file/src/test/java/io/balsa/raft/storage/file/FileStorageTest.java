@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a storage in files does beyond what the conformance suite of the testkit asks of every storage. */
-@DisplayName("A storage in files")
+/** Covers the behaviour of {@link FileStorage} that the testkit's conformance suite does not. */
+@DisplayName("A FileStorage")
 class FileStorageTest {
 
     private static final int SMALL_SEGMENT = 4096;
@@ -31,7 +31,7 @@ class FileStorageTest {
     Path directory;
 
     @Test
-    @DisplayName("touches nothing until it is opened")
+    @DisplayName("does no I/O until it is opened")
     void touchesNothingUntilItIsOpened() {
         FileStorage.open(directory.resolve("untouched")).close();
 
@@ -39,7 +39,7 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("refuses a run that would leave a gap, and nothing else")
+    @DisplayName("refuses a run that would leave a gap, and stays usable")
     void refusesAGap() {
         FileStorage storage = FileStorage.open(directory.resolve("gap"));
         open(storage);
@@ -54,8 +54,8 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("says that it is closed, once it is")
-    void saysThatItIsClosed() {
+    @DisplayName("refuses calls after it is closed")
+    void refusesCallsAfterClose() {
         FileStorage storage = FileStorage.open(directory.resolve("closed"));
         open(storage);
         storage.close();
@@ -67,7 +67,7 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("writes a batch at once, and syncs once")
+    @DisplayName("writes a batch with one write and one sync")
     void writesABatchAtOnce() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
@@ -88,8 +88,8 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("makes a new store with little writing, however large its segments become")
-    void makesANewStoreQuickly() {
+    @DisplayName("preallocates only a part of its first segment")
+    void startsWithASmallSegment() {
         FaultyDisk disk = new FaultyDisk();
 
         open(FileStorage.on(disk));
@@ -99,7 +99,7 @@ class FileStorageTest {
 
     @Tag("long")
     @Test
-    @DisplayName("fills segments ahead of the writing in steps, so that most syncs do not change a file's size")
+    @DisplayName("preallocates in steps, so that most syncs do not change the file size")
     void preallocatesInSteps() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
@@ -115,7 +115,7 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("goes on in a new segment when one is full, and gives a run that is larger than a segment its own")
+    @DisplayName("starts a new segment when one is full, and gives an oversized run its own")
     void continuesInNewSegments() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage =
@@ -153,7 +153,7 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("is read by another thread while it is appended to, and entries are dropped")
+    @DisplayName("serves reads during appends and truncations")
     void isReadDuringAppends() throws ExecutionException, InterruptedException {
         FileStorage storage = FileStorage.builder(new NioDisk(directory.resolve("busy")))
                 .segmentBytes(64 * 1024)
@@ -165,7 +165,7 @@ class FileStorageTest {
 
         long next = 2;
         for (int i = 0; i < 3000; i++) {
-            // Every hundredth time, a new term begins and takes back the last entries.
+            // Every hundredth append starts a new term, which replaces the last entries.
             next = i % 100 == 99 ? next - 50 : next;
             storage.append(run(next, 1 + i / 100, "" + next, "" + (next + 1)));
             next += 2;
@@ -198,8 +198,8 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("goes on when a reader was interrupted")
-    void goesOnWhenAReaderWasInterrupted() {
+    @DisplayName("stays usable after a read was interrupted")
+    void survivesAnInterruptedRead() {
         FileStorage storage = FileStorage.open(directory.resolve("interrupted"));
         open(storage);
         storage.append(run(1, 1, "a"));

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A storage in files whose disk is full")
+@DisplayName("A FileStorage on a full disk")
 class FullDiskTest {
 
     private static final int SEGMENT = 16 * 1024;
@@ -43,7 +43,7 @@ class FullDiskTest {
         return storage;
     }
 
-    /** Appends runs of one entry each, syncing each, until there is no room; the index of the last one that was taken. */
+    /** Appends and syncs single entries until the disk is full, and returns the last accepted index. */
     private long fill(long from) {
         long index = from;
         try {
@@ -61,13 +61,13 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("refuses a run before anything of it is written, and goes on when there is room")
-    void refusesAndGoesOn() throws IOException {
+    @DisplayName("refuses a run without writing any of it, and accepts it once space is free")
+    void refusesARunUntilSpaceIsFree() throws IOException {
         disk.leave(0);
         long last = fill(1);
         assertThat(last).isPositive();
         List<LogEntry> before = entries(storage, last);
-        assertThat(fill(last + 1)).as("taken after all").isEqualTo(last);
+        assertThat(fill(last + 1)).as("the last index after a retry").isEqualTo(last);
         assertThat(storage.read(last, last + 1, 1 << 20)).hasSize(1);
 
         disk.clear();
@@ -79,8 +79,8 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("says that there is no room while it can still take what is under way, for which it keeps a reserve")
-    void saysSoEarly() throws IOException {
+    @DisplayName("reports the full disk while its reserve still has space for writes in flight")
+    void reportsTheFullDiskEarly() throws IOException {
         assertThat(storage.hasRoom()).isTrue();
         disk.leave(0);
         long taken = 0;
@@ -90,7 +90,7 @@ class FullDiskTest {
         }
         long last = fill(taken + 1);
 
-        assertThat(last - taken).as("taken out of the reserve").isGreaterThan(SEGMENT / RUN / 2);
+        assertThat(last - taken).as("entries written to the reserve's space").isGreaterThan(SEGMENT / RUN / 2);
         assertThat(storage.hasRoom()).isFalse();
         disk.clear();
         assertThat(storage.hasRoom()).isTrue();
@@ -98,8 +98,8 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("takes term and vote, which need no room, and can still be closed in good order")
-    void takesTermAndVote() throws IOException {
+    @DisplayName("still stores term and vote, and closes cleanly")
+    void storesTermAndVote() throws IOException {
         storage.writeHardState(voted(1, 1));
         disk.leave(0);
         long last = fill(1);
@@ -114,9 +114,9 @@ class FullDiskTest {
         assertThat(entries(storage, last)).hasSize((int) last);
     }
 
-    /** Fills a segment to the brim, and closes and opens the storage, which takes the last of its place. */
+    /** Fills a segment, then reopens the storage, so that the CLOSED record takes the segment's last bytes. */
     private void fillSegmentToTheBrim() throws IOException {
-        int rest = SEGMENT - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one mark
+        int rest = SEGMENT - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one more record
         int header = runOfSize(1, 1, 0).sizeBytes();
         storage.append(runOfSize(1, 1, rest - header));
         storage.sync();
@@ -125,9 +125,8 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName(
-            "goes on when it was closed and opened again where its segment ends, and there is no room for its mark")
-    void opensAtTheBrim() throws IOException {
+    @DisplayName("stays usable after reopening with a segment that has no space for another record")
+    void reopensWithAFullSegment() throws IOException {
         fillSegmentToTheBrim();
         SnapshotInfo snapshot = announced(new LogPosition(99, 1), 100);
         try (SnapshotSink sink = storage.receiveSnapshot(snapshot)) {
@@ -136,7 +135,7 @@ class FullDiskTest {
         }
         assertThat(storage.hasRoom()).isTrue();
         disk.leave(0);
-        assertThat(fill(2)).as("taken").isEqualTo(1);
+        assertThat(fill(2)).as("the last accepted index").isEqualTo(1);
         assertThatThrownBy(() -> storage.installSnapshot(snapshot)).isInstanceOf(StorageFullException.class);
         storage.writeHardState(voted(3, 1));
         storage.sync();
@@ -150,8 +149,8 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("says so when there is no room to note that it was closed; nothing is lost")
-    void cannotNoteThatItWasClosed() throws IOException {
+    @DisplayName("reports that it cannot record a clean close, and loses nothing")
+    void reportsAFailedClose() throws IOException {
         fillSegmentToTheBrim();
         storage.writeHardState(voted(5, 1));
         disk.leave(0);
@@ -166,7 +165,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("still lets a run replace others, when there is room, as if nothing had been refused")
+    @DisplayName("truncates nothing for a refused run, and accepts that run once space is free")
     void replacesAfterwards() throws IOException {
         disk.leave(0);
         long last = fill(1);
@@ -182,7 +181,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("leaves nothing behind of a segment that there was no room for, nor of its reserve when it is closed")
+    @DisplayName("deletes a segment that did not fit, and deletes its reserve on close")
     void leavesNothingBehind() throws IOException {
         assertThat(storage.hasRoom()).isTrue();
         disk.leave(100);
@@ -198,8 +197,8 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("is opened after a crash with a reserve, which is deleted")
-    void deletesTheReserveOfACrashed() throws IOException {
+    @DisplayName("deletes the reserve that a crash left behind")
+    void deletesTheReserveAfterACrash() throws IOException {
         assertThat(storage.hasRoom()).isTrue();
         FaultyDisk crashed = files.crash(FaultyDisk.Crash.KEEP_ALL, Samples.chance(1));
         assertThat(crashed.list()).contains(FileNames.RESERVE);
@@ -211,8 +210,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName(
-            "fails to take a snapshot politely, and takes it when there is room, after which the log can be shorter")
+    @DisplayName("stays usable after a failed snapshot, and takes it once space is free")
     void failsToTakeASnapshot() throws IOException {
         disk.leave(0);
         long last = fill(1);
@@ -240,8 +238,8 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("tells a disk that is full from one that is broken, in whatever words")
-    void tellsFullFromBroken() {
+    @DisplayName("distinguishes a full disk from other I/O errors by the message")
+    void recognisesAFullDisk() {
         assertThat(files.isFull(new IOException("log-1: x", new IOException("No space left on device"))))
                 .isTrue();
         assertThat(files.isFull(new IOException("Disk quota exceeded"))).isTrue();

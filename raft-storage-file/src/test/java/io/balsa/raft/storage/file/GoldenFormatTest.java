@@ -35,10 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The bytes of a small store, written down. If this fails, stores of earlier versions can no longer be read: do not change
- * the golden files, but the format version. They were written with {@code -Dgolden.rewrite=true}.
+ * Compares a small store with golden files. A failure means that existing stores may be unreadable: add a format
+ * version instead of changing the files. {@code -Dgolden.rewrite=true} writes them.
  */
-@DisplayName("The format of the files")
+@DisplayName("The storage format")
 class GoldenFormatTest {
 
     private static final int LINE_BYTES = 32;
@@ -78,8 +78,8 @@ class GoldenFormatTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("files")
-    @DisplayName("is what it always was")
-    void isWhatItAlwaysWas(String file) throws IOException {
+    @DisplayName("is written byte for byte as in the golden files")
+    void isWrittenByteForByte(String file) throws IOException {
         assertGolden(file, sample().bytes(file));
     }
 
@@ -96,7 +96,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    @DisplayName("can be read, as long as there are stores that have it")
+    @DisplayName("is read from the golden files")
     void canBeRead() {
         FaultyDisk disk = new FaultyDisk();
         files().forEach(file -> disk.replace(file, bytesOf(golden(file))));
@@ -159,7 +159,7 @@ class GoldenFormatTest {
         }
     }
 
-    /** One line for 32 bytes: where they stand, and what they are; lines of which all is zero are left out. */
+    /** Formats the bytes as lines of an offset and 32 bytes in hexadecimal. Lines of zeros are omitted. */
     static String hexOf(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         for (int at = 0; at < bytes.length; at += LINE_BYTES) {

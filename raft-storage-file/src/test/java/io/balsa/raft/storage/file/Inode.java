@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-/** What a {@link FaultyDisk} knows of a file, whatever it is called. The arrays are replaced and never changed. */
+/** The contents of a {@link FaultyDisk}'s file, independent of its name. The arrays are replaced, never modified. */
 final class Inode {
     byte[] durable = new byte[0];
     byte[] visible = new byte[0];

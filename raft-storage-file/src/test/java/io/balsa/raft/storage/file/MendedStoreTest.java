@@ -32,13 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A store that has lost entries to damage, and is opened all the same")
+@DisplayName("A store that has lost entries to corruption")
 class MendedStoreTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final LogPosition LAST = new LogPosition(9, 2);
 
-    /** Nine entries in two segments, closed in good order; it has voted in term 2. */
+    /** A cleanly closed store with nine entries in two segments, and a vote in term 2. */
     private static FaultyDisk store() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storage(disk);
@@ -99,8 +99,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("ends before the damage, and knows up to where it once reached")
-    void knowsUpToWhereItReached() {
+    @DisplayName("ends before the corruption, and records how far its log reached")
+    void recordsItsFormerEnd() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
         FileStorage storage = storage(disk);
@@ -134,8 +134,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("keeps what was damaged until a leader has given back what it lost, and then forgets about it")
-    void isMended() {
+    @DisplayName("keeps the corrupt files until the lost entries are back, and then deletes them")
+    void isRepaired() {
         FaultyDisk disk = store();
         byte[] before = disk.bytes(FIRST_SEGMENT).clone();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
@@ -167,8 +167,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("has promised anything of its term, if the very end of the log is what was lost")
-    void anything() {
+    @DisplayName("records an unknown end in its current term if the end of the log is lost")
+    void recordsAnUnknownEnd() {
         FaultyDisk disk = store();
         String second = secondSegment(disk);
         disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) runAt(1600)));
@@ -179,8 +179,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("goes on in a new segment, if the one it should go on in is damaged or missing")
-    void damagedHeader() {
+    @DisplayName("continues in a new segment if the next one is corrupt or missing")
+    void corruptSegmentHeader() {
         FaultyDisk damaged = store();
         FaultyDisk missing = store();
         String second = secondSegment(damaged);
@@ -209,8 +209,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("begins anew, if not even the beginning of the log is left")
-    void beginsAnew() {
+    @DisplayName("restarts its log if the first segment header is lost")
+    void restartsItsLog() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, 20);
         FileStorage storage = storage(disk);
@@ -226,7 +226,7 @@ class MendedStoreTest {
         assertThat(open(storage(disk)).last()).isEqualTo(new LogPosition(2, 1));
     }
 
-    /** A store whose log begins after entry 6 and ends with entry 8; snapshots of 6, and perhaps of 4, are there. */
+    /** A store with five entries, whose log is compacted up to a snapshot at entry 4. */
     private static FaultyDisk compacted() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storage(disk);
@@ -250,8 +250,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("begins anew, if the snapshot is damaged that the log needs, and remembers how far the log reached")
-    void damagedSnapshot() {
+    @DisplayName("restarts its log if the snapshot that it needs is corrupt, and records how far it reached")
+    void corruptSnapshot() {
         FaultyDisk disk = compacted();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);
         FileStorage storage = storage(disk);
@@ -275,7 +275,7 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("remembers the more of two losses")
+    @DisplayName("keeps the later position after a second loss")
     void twoLosses() {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), runAt() + 100);
@@ -296,8 +296,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("may have promised anything of the term it was in, if what remembers the promise is damaged as well")
-    void damagedPromise() {
+    @DisplayName("records an unknown end in the current term if the repair marker is corrupt too")
+    void corruptMarker() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
         open(storage(disk));
@@ -332,8 +332,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("is not opened if nobody else could give back what it lost")
-    void alone() {
+    @DisplayName("is refused if it is the only voter")
+    void soleVoter() {
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storage(disk);
@@ -351,7 +351,7 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("is not opened if term and vote are lost as well")
+    @DisplayName("is refused if term and vote are lost too")
     void withoutVote() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
@@ -362,8 +362,8 @@ class MendedStoreTest {
     }
 
     @Test
-    @DisplayName("cannot be the survivor of a cluster's last resort")
-    void noSurvivor() {
+    @DisplayName("refuses a forced membership")
+    void refusesAForcedMembership() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
         open(storage(disk));
@@ -377,7 +377,7 @@ class MendedStoreTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("may lose its power at any moment of that, and never promises less than before, nor forgets its vote")
+    @DisplayName("keeps its former end and its vote if the power is cut at any step of the repair")
     void everyOperation(Crash mode) {
         List<FaultyDisk> stores = new ArrayList<>();
         for (long position : new long[] {20, SegmentHeader.BYTES + 60, runAt(size(1, "a", "b")) + 100}) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A store that no server uses")
+@DisplayName("An OfflineStore")
 class OfflineStoreTest {
 
     private static final LogPosition LAST = new LogPosition(70, 4);
@@ -62,7 +62,7 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("can be made of a snapshot that was exported, and goes on after it")
+    @DisplayName("seeds a store from an exported snapshot, and its log continues after that")
     void seeds() {
         Disk disk = new NioDisk(directory.resolve("seeded"));
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
@@ -82,8 +82,8 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("is not made where there is one")
-    void seedsNoStoreThatIsThere() {
+    @DisplayName("refuses to seed an existing store")
+    void refusesToSeedAnExistingStore() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
         open(storage);
@@ -98,8 +98,8 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("is not made of anything but the snapshot")
-    void seedsNothingElse() {
+    @DisplayName("refuses to seed from contents that do not match the snapshot")
+    void refusesToSeedWrongContents() {
         FaultyDisk disk = new FaultyDisk();
         byte[] other = contents(LAST, 100_000).array();
         other[70_000] ^= 1;
@@ -116,8 +116,8 @@ class OfflineStoreTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(Crash.class)
-    @DisplayName("is made whole or not at all, whenever the power is cut")
-    void seedsWholeOrNotAtAll(Crash mode) {
+    @DisplayName("seeds atomically, whenever the power is cut")
+    void seedsAtomically(Crash mode) {
         int whole = 0;
         int none = 0;
         boolean cut = true;
@@ -157,7 +157,7 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("can be given another membership by force, in a term of its own")
+    @DisplayName("forces a membership in a new term")
     void forcesAMembership() {
         FaultyDisk disk = survivor();
 
@@ -174,8 +174,8 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("tells which membership was in force before: the log's, or else the snapshot's")
-    void tellsTheMembershipBefore() {
+    @DisplayName("reports the previous membership from the log, or else from the snapshot")
+    void reportsThePreviousMembership() {
         FaultyDisk disk = new FaultyDisk();
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
         assertThat(OfflineStore.on(disk).forceMembership(ALONE).before()).isEqualTo(EXPORTED.membership());
@@ -192,8 +192,8 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("is not given one that its server has no vote in, or that is not settled")
-    void forcesNoNonsense() {
+    @DisplayName("refuses to force a membership that is joint or lacks its node as a voter")
+    void refusesAnInvalidMembership() {
         FaultyDisk disk = survivor();
         Membership others = Membership.ofVoters(List.of(Member.of(2, "b")));
         Membership joint =
@@ -208,8 +208,8 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("is not given one while a server uses it, or if there is none")
-    void forcesNothingOnAServer() {
+    @DisplayName("refuses to force a membership on a store that is in use or missing")
+    void refusesAStoreInUseOrMissing() {
         FaultyDisk disk = survivor();
         open(FileStorage.on(disk));
 
@@ -227,7 +227,7 @@ class OfflineStoreTest {
 
     @ParameterizedTest
     @EnumSource(Crash.class)
-    @DisplayName("never has the entry without the term, whenever the power is cut")
+    @DisplayName("makes the new term durable before the forced entry, whenever the power is cut")
     void forcesInOrder(Crash mode) {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
@@ -239,7 +239,7 @@ class OfflineStoreTest {
                 boolean forced = found.state().last().index() == 3;
                 assertThat(found.state().last()).isEqualTo(forced ? new LogPosition(3, 3) : new LogPosition(2, 1));
                 assertThat(forced || cut)
-                        .as("it is there when it was said to be")
+                        .as("the entry is durable once the call returns")
                         .isTrue();
                 if (forced) {
                     assertThat(found.state().hardState()).isEqualTo(new HardState(3, Optional.empty()));

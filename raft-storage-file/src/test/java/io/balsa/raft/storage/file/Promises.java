@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a server may expect to find: every state that the log, the hard state and the snapshots went through, and how far they
- * were promised to be durable.
+ * The model of a store: every state that the log, hard state and snapshots went through, and which of them was last
+ * acknowledged as durable.
  */
 final class Promises {
 
-    /** A log without what is before its base: there it was dropped, or never was. */
+    /** The entries after a base position. */
     private record Log(LogPosition base, List<LogEntry> entries) {
 
         LogPosition last() {
@@ -39,7 +39,7 @@ final class Promises {
             return entries.subList(0, (int) (index - base.index() - 1));
         }
 
-        /** Whether a store that begins there has this log, as far as it goes back. */
+        /** Whether the recovered contents equal this log, apart from a compacted prefix. */
         boolean isFoundAs(Contents found, long compacted) {
             LogPosition begin = found.state().base();
             return begin.index() >= base.index()
@@ -56,7 +56,7 @@ final class Promises {
     private int durableLog;
     private int durableHardState;
     private Optional<SnapshotInfo> durableSnapshot = Optional.empty();
-    private Optional<SnapshotInfo> newestSnapshot = Optional.empty(); // durable, or about to be
+    private Optional<SnapshotInfo> newestSnapshot = Optional.empty(); // durable, or being committed
     private long compacted;
 
     private Log log() {
@@ -67,7 +67,7 @@ final class Promises {
         return log().last();
     }
 
-    /** Whether a log that begins after there ever began with these entries. */
+    /** Whether any state of the log had these entries directly after this base. */
     boolean everBeganWith(LogPosition base, List<LogEntry> entries) {
         return logs.stream()
                 .filter(log -> log.base().index() <= base.index()
@@ -104,14 +104,14 @@ final class Promises {
         durableHardState = hardStates.size() - 1;
     }
 
-    /** From now on it may be found. */
+    /** From now on, recovery may find this snapshot. */
     void committing(SnapshotInfo snapshot) {
         if (snapshot.index() >= newestSnapshot.map(SnapshotInfo::index).orElse(0L)) {
             newestSnapshot = Optional.of(snapshot);
         }
     }
 
-    /** From now on it must be found. */
+    /** From now on, recovery must find that snapshot. */
     void committed() {
         durableSnapshot = newestSnapshot;
     }
@@ -128,7 +128,7 @@ final class Promises {
         compacted = Math.max(compacted, index);
     }
 
-    /** Whether this is something that may be found after a crash. */
+    /** Whether recovery may return these contents after a crash. */
     boolean permit(Contents found) {
         return permit(found, durableSnapshot) || permit(found, newestSnapshot);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A recovery is cut short by another power cut, at every operation of it")
+@DisplayName("A second power cut at any operation of a recovery")
 class RecoveryCrashTest {
 
     private static int crashes;
@@ -35,7 +35,7 @@ class RecoveryCrashTest {
     @Tag("long")
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Crash.class)
-    @DisplayName("and the next one, whatever the disk kept, finds the same, or all that was promised")
+    @DisplayName("loses no synced data, and the next recovery finds the same state")
     void everyOperationOfTheRecovery(Crash mode) {
         everyOperationOfTheRecovery(mode, Workload::script);
     }
@@ -43,7 +43,7 @@ class RecoveryCrashTest {
     @Tag("soak")
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Crash.class)
-    @DisplayName("and so it is with snapshots, above all with one that is installed by the recovery")
+    @DisplayName("is survived with snapshots, including one that the recovery installs")
     void everyOperationOfTheRecoveryOfSnapshots(Crash mode) {
         everyOperationOfTheRecovery(mode, Workload::snapshots);
     }
@@ -51,8 +51,8 @@ class RecoveryCrashTest {
     @Tag("soak")
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Crash.class)
-    @DisplayName("and so it is in files that were segments before")
-    void everyOperationOfTheRecoveryOfAReuse(Crash mode) {
+    @DisplayName("is survived with reused segment files")
+    void everyOperationOfTheRecoveryOfReusedSegments(Crash mode) {
         everyOperationOfTheRecovery(mode, Workload::reusing);
     }
 
@@ -73,7 +73,7 @@ class RecoveryCrashTest {
     }
 
     @Test
-    @DisplayName("between writing a vote once more and forcing it: the next one does not take two slots for a proof")
+    @DisplayName("keeps a vote that two killed processes wrote without syncing it")
     void voteOfTwoKilledProcesses() {
         FaultyDisk voting = killedAt("force hard-state", new FaultyDisk(), disk -> {
             FileStorage storage = FileStorage.on(disk);
@@ -90,8 +90,8 @@ class RecoveryCrashTest {
     }
 
     @Test
-    @DisplayName("of a store that was just being made: none of its files gets its name for good before the identity")
-    void foundingOfTwoKilledProcesses() {
+    @DisplayName("never leaves the files of a new store without their identity")
+    void creationByTwoKilledProcesses() {
         FaultyDisk founding = killedAt("rename identity.new", new FaultyDisk(), Samples::contentsOf);
         FaultyDisk recovering = killedAt("rename log-0000000000000000.seg.new", founding, Samples::contentsOf);
 
@@ -102,7 +102,7 @@ class RecoveryCrashTest {
         }
     }
 
-    /** The disk as a process leaves it that was killed at this operation; the system lives on. */
+    /** The disk after its process was killed at this operation, without a power cut. */
     private static FaultyDisk killedAt(String operation, FaultyDisk start, Consumer<FaultyDisk> process) {
         FaultyDisk disk;
         int number = 0;
@@ -126,7 +126,7 @@ class RecoveryCrashTest {
                 cutsOfRecoveries += cut ? 1 : 0;
                 String then = what + ", then " + next + " at operation " + operation + " of the recovery";
                 Contents found = recover(workload, again.crash(next, chance(operation)), then);
-                // After the death of a process the system remembers what is not durable yet, and may forget it now.
+                // After a process crash, unsynced data was still visible, so the second crash may lose it.
                 if (mode != Crash.PROCESS_ONLY) {
                     assertThat(found).as(then).isEqualTo(undisturbed);
                 }
@@ -134,7 +134,7 @@ class RecoveryCrashTest {
         }
     }
 
-    /** Recovers twice; the second time all that was not durable is gone. */
+    /** Recovers twice, with the loss of all unsynced data in between. */
     private static Contents recover(Workload workload, FaultyDisk disk, String what) {
         recoveries += 2;
         Contents found = contentsOf(disk);

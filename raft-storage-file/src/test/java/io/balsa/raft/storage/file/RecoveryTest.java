@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("What an opening found and did")
+@DisplayName("The recovery report")
 class RecoveryTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
@@ -70,8 +70,8 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is told once it is open, and still when it is closed")
-    void isToldOnceOpen() {
+    @DisplayName("is available once the store is open, and after it is closed")
+    void isAvailableOnceOpen() {
         FileStorage storage = storageOn(new FaultyDisk());
         assertThat(storage.recovery()).isEmpty();
 
@@ -83,7 +83,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is nothing after a clean close")
+    @DisplayName("shows no cleanup after a clean close")
     void nothingAfterAClose() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
@@ -98,8 +98,8 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is the last batch written once more, if nothing names it as durable")
-    void lastBatchWrittenOnceMore() {
+    @DisplayName("shows the last batch as rewritten if no record marks it as durable")
+    void lastBatchRewritten() {
         Recovery recovery = recoveryOf(twoBatches().crash(Crash.LOSE_ALL, new Random(0)));
 
         long lastBatch = recordBytes(3, "c") + recordBytes(4, "d");
@@ -109,7 +109,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is a torn tail that was cut, with the runs that were recognised in it")
+    @DisplayName("shows a truncated torn tail, with the number of runs in it")
     void tornTail() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
         long lastBatch = SegmentHeader.BYTES + recordBytes(1, "a", "b");
@@ -125,7 +125,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is a torn header of the last record that was cut, in which nothing was recognised")
+    @DisplayName("shows truncated bytes but no run if the last record's header is torn")
     void tornHeader() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
         flip(disk, FIRST_SEGMENT, SegmentHeader.BYTES + recordBytes(1, "a", "b") + recordBytes(3, "c") + 20);
@@ -138,7 +138,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is a slot for term and vote that was not whole, so that the other one was used")
+    @DisplayName("shows a corrupt hard-state slot")
     void slotLost() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
@@ -148,7 +148,7 @@ class RecoveryTest {
         flip(disk, FileNames.HARD_STATE, 100);
 
         assertThat(recoveryOf(disk).slotLost()).isTrue();
-        assertThat(recoveryOf(disk).slotLost()).as("it is whole the next time").isFalse();
+        assertThat(recoveryOf(disk).slotLost()).as("the slot was repaired").isFalse();
     }
 
     private static void take(FileStorage storage, LogPosition last) {
@@ -158,7 +158,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is the newest snapshot, and what was done about others")
+    @DisplayName("shows the newest snapshot, and the corrupt and partial ones")
     void snapshots() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
         FileStorage storage = storageOn(disk);
@@ -183,7 +183,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is a log that goes on after a snapshot it did not reach, and a part of an older one that was deleted")
+    @DisplayName("shows a log that restarted after a snapshot, and the deletion of an older partial snapshot")
     void logRestarted() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
         FileStorage storage = storageOn(disk);
@@ -204,8 +204,8 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("is, over all crashes of two stories, each of the things that it can be")
-    void eachOfTheThings() {
+    @DisplayName("shows every possible outcome of a crash at least once over two scripts")
+    void everyOutcomeOccurs() {
         Map<String, Integer> seen = new TreeMap<>();
         for (Crash mode : Crash.values()) {
             noteCrashes(seen, mode, Workload::script);

@@ -20,7 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A log that is compacted goes on in the files that it has let go of")
+@DisplayName("A log that reuses its compacted segments")
 class ReusedSegmentsTest {
 
     private static final int SEGMENT = 16 * 1024;
@@ -57,7 +57,7 @@ class ReusedSegmentsTest {
         }
     }
 
-    /** Fills so many segments, each of which a snapshot covers soon. */
+    /** Fills this many segments, with a snapshot and a compaction after each. */
     private void fill(int segments) {
         for (int i = 0; i < segments; i++) {
             append(RUNS_IN_A_SEGMENT);
@@ -89,7 +89,7 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("and fills nothing with zeros any more, makes no file, and keeps two at most")
+    @DisplayName("neither zero-fills nor creates files, and keeps at most two spares")
     void fillsNothingWithZeros() {
         fill(4);
         long zeros = files.zerosWritten();
@@ -108,8 +108,8 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("but does as ever as long as nothing was compacted")
-    void makesFilesFirst() {
+    @DisplayName("creates new files until the first compaction")
+    void createsFilesAtFirst() {
         append(3 * RUNS_IN_A_SEGMENT);
 
         assertThat(files.trace())
@@ -119,8 +119,8 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("and a crash there looks as if nothing had ever stood behind its end")
-    void endsWhereItEnds() {
+    @DisplayName("does not mistake stale records for a torn tail after a crash")
+    void ignoresStaleRecords() {
         reuse();
         FaultyDisk crashed = files.crash(Crash.KEEP_ALL, new Random(0));
 
@@ -141,8 +141,8 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("and what was cut there never comes back, though the very record before it is written once more")
-    void keepsCutWhatWasCut() {
+    @DisplayName("never revives a truncated record, even if its predecessor is written again")
+    void neverRevivesATornTail() {
         reuse();
         EntryRun lost = run(last + 1, 1, "lost");
         int before = files.trace().size();
@@ -168,7 +168,7 @@ class ReusedSegmentsTest {
         assertThat(end).isEqualTo(lost.lastPosition());
     }
 
-    /** Where in its segment the record of this run begins. */
+    /** The position of this run's record in its segment. */
     private static int positionOf(byte[] segment, EntryRun run) {
         int at = SegmentHeader.BYTES;
         while (!ByteBuffer.wrap(segment, at + RecordHeader.BYTES, run.sizeBytes())
@@ -179,8 +179,8 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("and damage to what was durable there is named")
-    void namesDamage() {
+    @DisplayName("reports corruption of synced records in a reused file")
+    void reportsCorruption() {
         reuse();
         FaultyDisk crashed = files.crash(Crash.KEEP_ALL, new Random(0));
         byte[] bytes = crashed.bytes(active());
@@ -193,8 +193,8 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("unless the disk is full: then their room is given to what is under way")
-    void givesThemUpForTheLog() throws IOException {
+    @DisplayName("releases its spares for appends when the disk is full")
+    void releasesSparesForTheLog() throws IOException {
         fill(6);
         assertThat(storage.hasRoom()).isTrue();
         long spares = spares().size();
@@ -214,8 +214,8 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("or there is no room for a snapshot: then it takes theirs")
-    void givesThemUpForASnapshot() throws IOException {
+    @DisplayName("releases its spares for a snapshot when the disk is full")
+    void releasesSparesForASnapshot() throws IOException {
         fill(6);
         storage.append(run(++last, 1, "not covered yet"));
         storage.sync();
@@ -233,7 +233,7 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("and nothing of them is left when it is closed, or opened after a crash")
+    @DisplayName("deletes its spares on close, and at startup after a crash")
     void leavesNothingBehind() {
         fill(6);
         assertThat(spares()).isNotEmpty();

@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
-/** Values that the tests use, and a reader of whole logs. */
+/** Test data, and common operations on a store. */
 final class Samples {
 
     static final NodeIdentity IDENTITY = new NodeIdentity("orders", NodeId.of(1), 0x5ca1ab1e0ddba115L);
@@ -36,7 +36,7 @@ final class Samples {
 
     private Samples() {}
 
-    /** Chance that depends on the seed only; of seeds that are close, a {@link Random} itself begins with the same draws. */
+    /** A generator with a mixed seed, because {@link Random}s with adjacent seeds begin with similar values. */
     static Random chance(long seed) {
         return new Random(new SplittableRandom(seed).nextLong());
     }
@@ -65,7 +65,7 @@ final class Samples {
         return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(FOUNDING.encode()));
     }
 
-    /** A membership that takes several sectors to write down. */
+    /** A membership whose encoding spans several sectors. */
     static Membership largeMembership() {
         return Membership.ofVoters(LongStream.rangeClosed(1, 100)
                 .mapToObj(id -> Member.of(id, "http://10.0.0." + id + ":7001"))
@@ -93,24 +93,24 @@ final class Samples {
         return entries;
     }
 
-    /** What a snapshot of this position and size consists of in these tests. */
+    /** The contents of the test snapshot with this position and size. */
     static ByteBuffer contents(LogPosition last, int bytes) {
         byte[] contents = new byte[bytes];
         new Random(last.index() * 31 + last.term()).nextBytes(contents);
         return ByteBuffer.wrap(contents);
     }
 
-    /** That snapshot. */
+    /** The metadata of the test snapshot with this position and size. */
     static SnapshotInfo announced(LogPosition last, int bytes) {
         CRC32C checksum = new CRC32C();
         checksum.update(contents(last, bytes));
         return new SnapshotInfo(last, 0, FOUNDING, bytes, (int) checksum.getValue());
     }
 
-    /** All that a store holds: what opening it tells, and every entry. The newest snapshot is what it should be. */
+    /** A store's recovered state and all its entries. */
     record Contents(StoredState state, List<LogEntry> entries) {}
 
-    /** Opens the store on a disk, reads it all, and leaves it open, as a crash would. */
+    /** Opens the store, reads its log and verifies its newest snapshot. Leaves it open, as a crash would. */
     static Contents contentsOf(Disk disk) {
         FileStorage storage = FileStorage.builder(disk)
                 .segmentBytes(Workload.SEGMENT_BYTES)

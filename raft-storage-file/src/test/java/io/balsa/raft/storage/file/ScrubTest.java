@@ -16,10 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A scrub of an open store")
+@DisplayName("The scrubber")
 class ScrubTest {
 
-    private static final int STEPS = 100; // are enough for several rounds
+    private static final int STEPS = 100; // enough for several rounds
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final LogPosition COVERED = new LogPosition(4, 1);
 
@@ -29,7 +29,7 @@ class ScrubTest {
             .scrubBytesPerSecond(1_000_000)
             .build();
 
-    /** Entries 1 to 3 in two segments that are finished, and 4 to 6 in the one that is written to. */
+    /** Writes entries 1 to 3 to two finished segments, and 4 to 6 to the active one. */
     ScrubTest() {
         open(storage);
         storage.writeHardState(voted(1, 1));
@@ -66,8 +66,8 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("finds nothing wrong with what is sound, and goes on for ever")
-    void sound() {
+    @DisplayName("finds nothing in an intact store, and keeps running")
+    void intactStore() {
         take();
 
         assertThat(scrubbed()).isEmpty();
@@ -75,7 +75,7 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("reads no more in a second than it is allowed to, and all of the finished files in a round")
+    @DisplayName("reads all finished files in a round, at no more than the configured rate")
     void rate() {
         take();
         long nanos = 0;
@@ -88,15 +88,14 @@ class ScrubTest {
             readNanos += pause == 1_000_000_000 || rounds != 1 ? 0 : pause;
         }
 
-        // At a million bytes a second: a snapshot of 100,000 bytes, and segments of some 9,000 with their headers.
+        // At 1 MB/s, a round reads a snapshot of 100,000 bytes and about 9,000 bytes of segments.
         assertThat(readNanos / 1000).isBetween(105_000L, 115_000L);
         assertThat(nanos).isGreaterThan(2_000_000_000L);
     }
 
     @Test
-    @DisplayName(
-            "finds a record in a finished segment that has changed, and says up to where a snapshot has to stand for it")
-    void damagedRecord() {
+    @DisplayName("finds a corrupt record in a finished segment, and reports the index that a snapshot must cover")
+    void corruptRecord() {
         flip(FIRST_SEGMENT, SegmentHeader.BYTES + 200);
 
         Scrub.Damage damage = scrubbed().orElseThrow();
@@ -111,8 +110,8 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("finds a damaged header of a segment")
-    void damagedHeader() {
+    @DisplayName("finds a corrupt segment header")
+    void corruptHeader() {
         String second = disk.list().stream()
                 .filter(FileNames::isSegment)
                 .sorted()
@@ -127,8 +126,8 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("finds a damaged snapshot, which is gone when there is a newer one")
-    void damagedSnapshot() {
+    @DisplayName("reports a corrupt snapshot until a newer one exists")
+    void corruptSnapshot() {
         take();
         flip(FileNames.snapshot(COVERED), 70_000);
 
@@ -145,7 +144,7 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("lets segments go that are compacted while they are read")
+    @DisplayName("skips segments that are compacted during a round")
     void compactedMeanwhile() {
         storage.scrub();
         storage.scrub();
@@ -157,8 +156,8 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("reads nothing if it is not to")
-    void never() {
+    @DisplayName("is disabled by a rate of 0")
+    void disabled() {
         FileStorage quiet =
                 FileStorage.builder(new FaultyDisk()).scrubBytesPerSecond(0).build();
         open(quiet);

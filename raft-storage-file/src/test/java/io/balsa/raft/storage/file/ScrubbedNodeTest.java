@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A node whose store is damaged while it runs")
+@DisplayName("A running node whose store becomes corrupt")
 class ScrubbedNodeTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -112,7 +112,7 @@ class ScrubbedNodeTest {
 
     @Tag("long")
     @Test
-    @DisplayName("finds a damaged segment by itself, and does without it: it takes a snapshot and lets the segment go")
+    @DisplayName("finds a corrupt segment, takes a snapshot and compacts past it")
     void segment() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
@@ -145,7 +145,7 @@ class ScrubbedNodeTest {
     }
 
     @Test
-    @DisplayName("finds a damaged snapshot by itself, and replaces it although nothing was applied since")
+    @DisplayName("finds a corrupt snapshot, and replaces it although nothing was applied since")
     void snapshot() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("A store whose snapshots were damaged")
+@DisplayName("A store with corrupt snapshots")
 class SnapshotDamageTest {
 
     private static final LogPosition OLDER = new LogPosition(2, 1);
@@ -50,7 +50,7 @@ class SnapshotDamageTest {
         }
     }
 
-    /** Six entries in six segments, and two snapshots, of the second and of the fourth; compacted up to this index. */
+    /** Six entries in six segments, with snapshots at entries 2 and 4, compacted up to the given index. */
     private static FaultyDisk store(int compacted, int bytes) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
@@ -80,7 +80,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with any byte of the newest one flipped, which the log depends on, is refused")
+    @DisplayName("is refused if any byte of the snapshot that its log needs is flipped")
     void everyByteFlipped() {
         FaultyDisk sound = store(4, SMALL);
         assertThat(contentsOf(sound.copy()).state().base()).isEqualTo(NEWER);
@@ -97,8 +97,8 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with the newest one cut short anywhere, which the log depends on, is refused")
-    void cutShort() {
+    @DisplayName("is refused if the snapshot that its log needs is truncated at any length")
+    void truncated() {
         FaultyDisk sound = store(4, SMALL);
         for (int size = 0; size < sound.bytes(NEWER_FILE).length; size++) {
             FaultyDisk disk = sound.copy();
@@ -109,7 +109,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with the newest one missing, which the log depends on, is refused, and told where the log begins")
+    @DisplayName("is refused if the snapshot that its log needs is missing, and reports where the log begins")
     void missing() {
         FaultyDisk disk = store(4, SMALL);
         disk.remove(NEWER_FILE);
@@ -121,7 +121,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with the newest one of another store, which the log depends on, is refused")
+    @DisplayName("is refused if the snapshot that its log needs belongs to another store")
     void foreign() {
         FaultyDisk disk = store(4, SMALL);
         FaultyDisk other = new FaultyDisk();
@@ -135,7 +135,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with an older one under the newest one's name is refused")
+    @DisplayName("is refused if an older snapshot has the newest one's name")
     void misnamed() {
         FaultyDisk disk = store(4, SMALL);
         disk.replace(NEWER_FILE, disk.bytes(OLDER_FILE));
@@ -143,7 +143,7 @@ class SnapshotDamageTest {
         assertThat(corruptionOf(disk)).hasMessageContaining("does not match the file name");
     }
 
-    /** Places in header, head and payload of each block, and at the very end. */
+    /** Positions in the header, in each block's checksum and payload, and at the end of the file. */
     static IntStream places() {
         return IntStream.of(
                 3, 100, 130, 140, 511, 512, 515, 516, 40_000, 66_051, 66_052, 66_060, 131_591, 131_592, 131_600,
@@ -152,7 +152,7 @@ class SnapshotDamageTest {
 
     @ParameterizedTest(name = "byte {0}")
     @MethodSource("places")
-    @DisplayName("falls back on the older one, if the log still has what came after that, and says so")
+    @DisplayName("falls back to the older snapshot if the log has all later entries, and reports that")
     void fallsBack(int place) {
         FaultyDisk disk = store(2, LARGE);
         flip(disk, NEWER_FILE, place);
@@ -176,7 +176,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with all of them damaged goes on without one, if the log has everything")
+    @DisplayName("opens without a snapshot if the log is complete")
     void needsNone() {
         FaultyDisk disk = store(0, SMALL);
         flip(disk, NEWER_FILE, 600);
@@ -200,7 +200,7 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with two blocks exchanged is not deceived, neither when it is opened nor when it is read")
+    @DisplayName("detects swapped blocks, both at startup and in a read")
     void exchangedBlocks() {
         FaultyDisk disk = store(2, LARGE);
         exchangeBlocks(disk, NEWER_FILE);
@@ -218,8 +218,8 @@ class SnapshotDamageTest {
     }
 
     @Test
-    @DisplayName("with an older one damaged does not notice before it is read, and then hands out nothing of it")
-    void damagedOlderOne() {
+    @DisplayName("detects a corrupt older snapshot only in a read, which returns no bytes")
+    void corruptOlderSnapshot() {
         FaultyDisk disk = store(4, LARGE);
         Contents expected = contentsOf(disk.copy());
         flip(disk, OLDER_FILE, HEADER_BYTES + SnapshotBlock.BYTES + 10);
@@ -234,15 +234,15 @@ class SnapshotDamageTest {
             assertThat(e).hasMessageContaining("block 1").hasMessageContaining("the next snapshot");
             assertThat(into.position()).isEqualTo(5);
             assertThat(source.read(0, ByteBuffer.allocate(1000)))
-                    .as("a block that is sound")
+                    .as("an intact block")
                     .isEqualTo(1000);
         }
     }
 
     @ParameterizedTest(name = "byte {0}")
     @MethodSource("places")
-    @DisplayName("while one is being received: goes on before the damage")
-    void damagedPart(int place) {
+    @DisplayName("resumes a transfer before the first corrupt block")
+    void corruptPartialSnapshot(int place) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageOn(disk);
         open(storage);

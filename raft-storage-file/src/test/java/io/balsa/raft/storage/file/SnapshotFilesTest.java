@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The files of snapshots")
+@DisplayName("Snapshot files")
 class SnapshotFilesTest {
 
     private static FileStorage opened(FaultyDisk disk) {
@@ -51,7 +51,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("are written aside, forced, renamed, and their name is made durable")
+    @DisplayName("are written under a temporary name, synced and durably renamed")
     void publish() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
@@ -71,8 +71,8 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("are forced now and then, so that the force at the end is short")
-    void forceNowAndThen() {
+    @DisplayName("are synced periodically, so that the final sync is short")
+    void syncPeriodically() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         ByteBuffer piece = ByteBuffer.allocate(1024 * 1024);
@@ -88,8 +88,8 @@ class SnapshotFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5, 16})
-    @DisplayName("are kept as many as the builder was told, also if it is told another number at the next start")
-    void keepAsManyAsToldTo(int count) {
+    @DisplayName("are kept in the configured number, which may change at a restart")
+    void keepTheConfiguredNumber(int count) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.builder(disk).snapshotsToKeep(count).build();
         open(storage);
@@ -107,15 +107,15 @@ class SnapshotFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 17})
-    @DisplayName("are kept at least one, and at most 16")
-    void keepAReasonableNumber(int count) {
+    @DisplayName("must be kept in a number from 1 to 16")
+    void refuseAnInvalidNumber(int count) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> FileStorage.builder(new FaultyDisk()).snapshotsToKeep(count))
                 .withMessage("snapshotsToKeep is " + count + ", but must be 1 to 16");
     }
 
     @Test
-    @DisplayName("that cannot be written are deleted, and hurt nothing else")
+    @DisplayName("are deleted after a failed write, which leaves the storage usable")
     void failedWrite() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
@@ -138,9 +138,8 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName(
-            "whose names could not be made durable stop the storage: no later sync of the directory can be trusted")
-    void failedSyncOfTheDirectory() {
+    @DisplayName("stop the storage if their directory sync fails, because no later one can be trusted")
+    void failedDirectorySync() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         disk.failAt(disk.trace().size() + 6);
@@ -152,7 +151,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("that are too many and cannot be deleted are deleted by the next start")
+    @DisplayName("are deleted at the next startup if they are surplus and their deletion failed")
     void failedDelete() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
@@ -172,9 +171,8 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName(
-            "that are gone on with after a force that failed are written once more, as the system takes them for clean")
-    void failedForceOfAPart() {
+    @DisplayName("are rewritten when a transfer resumes after a failed sync")
+    void failedSyncOfAPartialSnapshot() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         LogPosition last = at(20);
@@ -182,7 +180,7 @@ class SnapshotFilesTest {
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {
             sink.write(contents(last, Workload.LARGE_SNAPSHOT_BYTES));
             int next = disk.trace().size();
-            disk.failAt(next + 1).failAt(next + 2); // the force, and the deletion of what could not be forced
+            disk.failAt(next + 1).failAt(next + 2); // the sync, and the deletion of the unsynced file
             assertThatThrownBy(sink::commit).isInstanceOf(StorageException.class);
             assertThat(disk.trace().subList(next + 1, next + 3))
                     .containsExactly(
@@ -203,8 +201,8 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("that are received are one at a time: what is left of another is deleted")
-    void onePart() {
+    @DisplayName("are deleted if they are partial and another transfer begins")
+    void onePartialSnapshot() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         storage.receiveSnapshot(announced(at(20), 100)).close();
@@ -216,8 +214,8 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("can be read after they were deleted, and after the storage was closed, and are let go of at last")
-    void readableForLong() {
+    @DisplayName("stay readable after their deletion and after the storage closes, until the reader closes them")
+    void stayReadable() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         take(storage, 1, 1000);
@@ -234,7 +232,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("that are being written when the storage is closed become nothing")
+    @DisplayName("are not published if the storage closes during the write")
     void closedMeanwhile() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
@@ -245,7 +243,7 @@ class SnapshotFilesTest {
         assertThatThrownBy(sink::commit).isInstanceOf(RuntimeException.class);
         sink.close();
 
-        assertThat(disk.trace()).as("the store may be somebody else's by now").hasSize(operations);
+        assertThat(disk.trace()).as("another node may own the store by now").hasSize(operations);
         assertThat(disk.openFiles()).isZero();
         open(FileStorage.on(disk));
         assertThat(snapshotsOn(disk)).isEmpty();

@@ -91,8 +91,8 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("tells what a start would find, and shows the very entries that a server would read")
-    void soundStore() {
+    @DisplayName("reports the state and entries that startup would find")
+    void intactStore() {
         FaultyDisk disk = closedStore();
         Contents expected = contentsOf(disk.copy());
 
@@ -112,7 +112,7 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("takes a torn tail for sound, and says that it is there")
+    @DisplayName("reports a torn tail, but not as corruption")
     void tornTail() {
         FaultyDisk disk = crashedStore(true);
         long third = SegmentHeader.BYTES
@@ -130,8 +130,8 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("names damage of the log by file, offset and index, and shows the entries before it")
-    void damagedLog() {
+    @DisplayName("reports log corruption by file, offset and index, and reads the entries before it")
+    void corruptLog() {
         FaultyDisk disk = crashedStore(true);
         long second = SegmentHeader.BYTES
                 + RecordHeader.recordBytes(run(1, 1, "a", "b").sizeBytes());
@@ -150,8 +150,8 @@ class StoreInspectionTest {
 
     @Tag("long")
     @Test
-    @DisplayName("says of every byte flipped and every file cut what a start says")
-    void agreesWithAStart() {
+    @DisplayName("agrees with startup about flipped bytes and truncated files")
+    void agreesWithStartup() {
         FaultyDisk sound = closedStore();
         int damaged = 0;
         for (String file : sound.list()) {
@@ -200,7 +200,7 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("opens snapshots, and checks them whole when it verifies")
+    @DisplayName("opens snapshots, and verifies their whole contents")
     void snapshots() {
         FaultyDisk disk = seededStore();
         try (StoreInspection store = StoreInspection.on(disk)) {
@@ -226,7 +226,7 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("says of a store that a server uses that it is in use, shows it, and gives no verdict")
+    @DisplayName("reads a store that is in use, but refuses to verify it")
     void storeInUse() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
@@ -250,7 +250,7 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("refuses what is no store, a newer format, and a segment of another store, in one sentence")
+    @DisplayName("reports a missing store, a newer format and another store's segment")
     void foreign() throws Exception {
         assertThatThrownBy(() -> StoreInspection.on(new FaultyDisk())).hasMessage("there is no store in memory");
         assertThatThrownBy(() -> StoreInspection.of(directory.resolve("none"))).hasMessageContaining("is missing");
@@ -288,7 +288,7 @@ class StoreInspectionTest {
     }
 
     @Test
-    @DisplayName("of a directory writes nothing into it, and tells how it gets on")
+    @DisplayName("writes nothing to the directory, and reports its progress")
     void directory() throws Exception {
         FileStorage storage = FileStorage.on(new NioDisk(directory));
         open(storage);

@@ -19,15 +19,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 
-/** A server's dealings with its storage, and what it may expect to find afterwards. */
+/** Runs scripts of storage calls, and tracks the states that recovery may find afterwards. */
 final class Workload {
 
     static final int SEGMENT_BYTES = 4096;
 
-    /** Of more than one block. */
+    /** More than one block. */
     static final int LARGE_SNAPSHOT_BYTES = SnapshotBlock.PAYLOAD_BYTES + 3000;
 
-    /** The snapshot that the story of snapshots receives in two parts. */
+    /** The snapshot that {@link #snapshots} receives in two parts. */
     static final SnapshotInfo INTERRUPTED = announced(new LogPosition(30, 3), LARGE_SNAPSHOT_BYTES);
 
     private final Disk disk;
@@ -47,7 +47,7 @@ final class Workload {
                 .build();
     }
 
-    /** A story with everything in it but snapshots: votes, batches, conflicting tails, three segments, a restart, an end. */
+    /** A script without snapshots: votes, batches, conflicting tails, three segments, restarts and a clean close. */
     Workload script() {
         open(storage);
         vote(voted(1, 1));
@@ -83,9 +83,9 @@ final class Workload {
     }
 
     /**
-     * A story of snapshots: taken of what is durable and of what is not yet; one that is not finished; the log compacted
-     * behind a tail that was replaced; one received with an interruption and a restart; installed over a log that is
-     * shorter, one that contradicts it, and one that contains it; and more of them than are kept.
+     * A script with snapshots. It takes them of synced and unsynced entries, abandons one, and compacts past a replaced
+     * tail. It receives one across a restart, installs them over a shorter, a conflicting and a matching log, and
+     * exceeds the number that are kept.
      */
     Workload snapshots() {
         open(storage);
@@ -132,8 +132,8 @@ final class Workload {
     }
 
     /**
-     * A story of a log that goes on in the files that it has let go of: its records stand just where those of earlier segments
-     * stood, are replaced, are torn, and begin anew after a snapshot.
+     * A script that recycles segments. New records land exactly on stale ones, a tail is replaced, and a snapshot
+     * restarts the log.
      */
     Workload reusing() {
         open(storage);
@@ -162,7 +162,7 @@ final class Workload {
         return this;
     }
 
-    /** Some other story. */
+    /** A random script without snapshots. */
     Workload random(Random random) {
         open(storage);
         long term = 1;
@@ -186,7 +186,7 @@ final class Workload {
         return this;
     }
 
-    /** Some other story with snapshots. */
+    /** A random script with snapshots. */
     Workload randomSnapshots(Random random) {
         open(storage);
         long term = 1;
@@ -212,7 +212,7 @@ final class Workload {
         return this;
     }
 
-    /** What a server must not do after a failure: try again. */
+    /** Retries a sync, which must fail after an earlier failure. */
     void goOn() {
         storage.sync();
     }
@@ -247,7 +247,7 @@ final class Workload {
         promises.committed();
     }
 
-    /** Receives what there is up to {@code to}, and commits if that is all. */
+    /** Receives the snapshot up to {@code to}, and commits it if that is its end. */
     private void receive(SnapshotInfo snapshot, int expectedPosition, int to) {
         committed = snapshot.index();
         ByteBuffer contents = contents(snapshot.last(), (int) snapshot.sizeBytes());
@@ -286,12 +286,12 @@ final class Workload {
         open(storage);
     }
 
-    /** Whether the log, as far as it goes back, ever began with these entries. */
+    /** Whether any state of the log had these entries directly after this base. */
     boolean everBeganWith(LogPosition base, List<LogEntry> entries) {
         return promises.everBeganWith(base, entries);
     }
 
-    /** Whether this is something that may be found after a crash, by what was promised. */
+    /** Whether recovery may return these contents after a crash. */
     boolean permits(Contents found) {
         return promises.permit(found);
     }
