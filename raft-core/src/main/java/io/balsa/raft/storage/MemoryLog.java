@@ -31,7 +31,7 @@ final class MemoryLog {
     }
 
     void append(EntryRun run) {
-        requireThatItFollows(run);
+        requireAppendable(run);
         runs.tailMap(run.firstIndex(), true).clear();
         Map.Entry<Long, EntryRun> before = runs.lastEntry();
         if (before != null && before.getValue().contains(run.firstIndex())) {
@@ -40,7 +40,7 @@ final class MemoryLog {
         runs.put(run.firstIndex(), run);
     }
 
-    private void requireThatItFollows(EntryRun run) {
+    private void requireAppendable(EntryRun run) {
         if (run.firstIndex() > last().index() + 1) {
             throw new IllegalArgumentException(
                     "a run that begins at " + run.firstIndex() + " leaves a gap after the last entry, " + last());

@@ -96,7 +96,7 @@ final class MemorySnapshots {
             synchronized (MemorySnapshots.this) {
                 requireOpen();
                 if (received && bytes.size() + (long) more.remaining() > info.sizeBytes()) {
-                    throw damaged("received more bytes than announced");
+                    throw corruptTransfer("received more bytes than announced");
                 }
                 byte[] copy = new byte[more.remaining()];
                 more.get(copy);
@@ -112,7 +112,7 @@ final class MemorySnapshots {
                 SnapshotInfo written = new SnapshotInfo(
                         info.last(), info.membershipIndex(), info.membership(), whole.length, checksumOf(whole));
                 if (received && !written.equals(info)) {
-                    throw damaged("size or checksum mismatch");
+                    throw corruptTransfer("size or checksum mismatch");
                 }
                 if (received) {
                     part = null;
@@ -132,7 +132,7 @@ final class MemorySnapshots {
             }
         }
 
-        private DamagedSnapshotException damaged(String problem) {
+        private DamagedSnapshotException corruptTransfer(String problem) {
             part = null;
             open = null;
             return new DamagedSnapshotException(

@@ -33,7 +33,7 @@ public final class MemoryStorage implements Storage {
     private HardState writtenHardState = HardState.INITIAL;
     private HardState syncedHardState = HardState.INITIAL;
     private @Nullable NodeIdentity owner;
-    private @Nullable Membership founding;
+    private @Nullable Membership initialMembership;
     private OptionalLong discardedStore = OptionalLong.empty();
     private LogPosition promised = LogPosition.ZERO;
     private boolean isOpen;
@@ -42,22 +42,22 @@ public final class MemoryStorage implements Storage {
     public MemoryStorage() {}
 
     @Override
-    public synchronized StoredState open(NodeIdentity identity, Membership founding) {
+    public synchronized StoredState open(NodeIdentity identity, Membership initialMembership) {
         Objects.requireNonNull(identity, "identity");
-        Objects.requireNonNull(founding, "founding");
+        Objects.requireNonNull(initialMembership, "founding");
         if (isOpen) {
             throw new StorageException("This store is in use by " + owner + "; close that server before " + identity
                     + " is started on it, or give each server a store of its own.");
         }
         NodeIdentity keptOwner = owner == null ? identity : owner;
-        Membership keptFounding = this.founding == null ? founding : this.founding;
+        Membership keptMembership = this.initialMembership == null ? initialMembership : this.initialMembership;
         if (!keptOwner.cluster().equals(identity.cluster()) || !keptOwner.node().equals(identity.node())) {
             throw new StorageException("This store belongs to server " + keptOwner.node() + " of cluster '"
                     + keptOwner.cluster() + "', not to server " + identity.node() + " of cluster '"
                     + identity.cluster() + "'; give each server a store of its own.");
         }
         owner = keptOwner;
-        this.founding = keptFounding;
+        this.initialMembership = keptMembership;
         isOpen = true;
         snapshots.newest().ifPresent(this::finishInstalling);
         sync();
@@ -70,7 +70,7 @@ public final class MemoryStorage implements Storage {
         discardedStore = OptionalLong.empty();
         return new StoredState(
                 keptOwner,
-                keptFounding,
+                keptMembership,
                 writtenHardState,
                 written.base(),
                 written.last(),
@@ -202,7 +202,7 @@ public final class MemoryStorage implements Storage {
     }
 
     synchronized Optional<Membership> initialMembership() {
-        return Optional.ofNullable(founding);
+        return Optional.ofNullable(initialMembership);
     }
 
     /** An empty store with this one's term and vote. */

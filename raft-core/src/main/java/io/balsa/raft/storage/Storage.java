@@ -26,12 +26,12 @@ public interface Storage extends AutoCloseable {
      * Takes exclusive ownership of the store, creating it if needed, and recovers its state.
      *
      * @param identity the opening node; its {@code storeId} is used only for a new store
-     * @param founding the initial (bootstrap) membership; used only for a new store
+     * @param initialMembership the initial (bootstrap) membership; used only for a new store
      * @return everything that was synced, and possibly later writes. All of it must be durable on return
      * @throws StorageException with a message for operators, if the store belongs to another cluster or node, is in
      *     use, corrupt, unreadable or of an unknown format; the store is left unchanged
      */
-    StoredState open(NodeIdentity identity, Membership founding);
+    StoredState open(NodeIdentity identity, Membership initialMembership);
 
     /**
      * Announces, before {@link #open}, that the state machine resumes from its own data at this index. If the log is intact

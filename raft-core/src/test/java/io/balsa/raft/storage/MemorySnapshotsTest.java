@@ -1,7 +1,7 @@
 package io.balsa.raft.storage;
 
 import static io.balsa.raft.storage.EntryRunTest.run;
-import static io.balsa.raft.storage.MemoryStorageTest.FOUNDING;
+import static io.balsa.raft.storage.MemoryStorageTest.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.MemoryStorageTest.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -19,16 +19,16 @@ class MemorySnapshotsTest {
 
     @BeforeEach
     void open() {
-        memory.open(SELF, FOUNDING);
+        memory.open(SELF, INITIAL_MEMBERSHIP);
     }
 
     private StoredState openedAfterACrash() {
         memory.loseUnsynced();
-        return memory.open(SELF, FOUNDING);
+        return memory.open(SELF, INITIAL_MEMBERSHIP);
     }
 
     private SnapshotInfo take(long index, long term) {
-        try (SnapshotSink sink = memory.beginSnapshot(new LogPosition(index, term), 0, FOUNDING)) {
+        try (SnapshotSink sink = memory.beginSnapshot(new LogPosition(index, term), 0, INITIAL_MEMBERSHIP)) {
             return sink.commit();
         }
     }
@@ -81,12 +81,12 @@ class MemorySnapshotsTest {
     @Test
     @DisplayName("cannot be committed through a sink from before a crash")
     void cannotBeCommittedAfterACrash() {
-        SnapshotSink sink = memory.beginSnapshot(new LogPosition(1, 1), 0, FOUNDING);
+        SnapshotSink sink = memory.beginSnapshot(new LogPosition(1, 1), 0, INITIAL_MEMBERSHIP);
         memory.loseUnsynced();
 
         assertThatIllegalStateException().isThrownBy(sink::commit);
         sink.close();
-        memory.open(SELF, FOUNDING);
+        memory.open(SELF, INITIAL_MEMBERSHIP);
         assertThat(take(1, 1).index()).isEqualTo(1);
     }
 }

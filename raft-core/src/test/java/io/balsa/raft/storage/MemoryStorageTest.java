@@ -21,20 +21,20 @@ import org.junit.jupiter.api.Test;
 class MemoryStorageTest {
 
     static final NodeIdentity SELF = new NodeIdentity("orders", NodeId.of(1), 4711);
-    static final Membership FOUNDING = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
+    static final Membership INITIAL_MEMBERSHIP = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
     private static final HardState VOTED = new HardState(3, Optional.of(NodeId.of(2)));
 
     private final MemoryStorage memory = new MemoryStorage();
 
     @BeforeEach
     void open() {
-        memory.open(SELF, FOUNDING);
+        memory.open(SELF, INITIAL_MEMBERSHIP);
     }
 
     /** Simulates a machine crash and returns the recovered state. */
     private StoredState openedAfterACrash() {
         memory.loseUnsynced();
-        return memory.open(SELF, FOUNDING);
+        return memory.open(SELF, INITIAL_MEMBERSHIP);
     }
 
     @Test
@@ -44,14 +44,14 @@ class MemoryStorageTest {
 
         StoredState state = memory.open(SELF, Membership.ofVoters(List.of(Member.of(1, "ignored"))));
 
-        assertThat(state.initialMembership()).isEqualTo(FOUNDING).isEqualTo(state.founding());
+        assertThat(state.initialMembership()).isEqualTo(INITIAL_MEMBERSHIP).isEqualTo(state.founding());
     }
 
     @Test
     @DisplayName("refuses a second open while it is in use")
     void isInUse() {
         assertThatExceptionOfType(StorageException.class)
-                .isThrownBy(() -> memory.open(SELF, FOUNDING))
+                .isThrownBy(() -> memory.open(SELF, INITIAL_MEMBERSHIP))
                 .withMessage("This store is in use by orders/n1/1267; close that server before orders/n1/1267 is"
                         + " started on it, or give each server a store of its own.");
     }
@@ -62,7 +62,7 @@ class MemoryStorageTest {
         memory.close();
 
         assertThatExceptionOfType(StorageException.class)
-                .isThrownBy(() -> memory.open(new NodeIdentity("invoices", NodeId.of(2), 1), FOUNDING))
+                .isThrownBy(() -> memory.open(new NodeIdentity("invoices", NodeId.of(2), 1), INITIAL_MEMBERSHIP))
                 .withMessage("This store belongs to server n1 of cluster 'orders', not to server n2 of cluster"
                         + " 'invoices'; give each server a store of its own.");
     }
@@ -128,7 +128,7 @@ class MemoryStorageTest {
         memory.append(run(1, 1, "a"));
         memory.close();
 
-        assertThat(memory.open(SELF, FOUNDING).last()).isEqualTo(new LogPosition(1, 1));
+        assertThat(memory.open(SELF, INITIAL_MEMBERSHIP).last()).isEqualTo(new LogPosition(1, 1));
     }
 
     @Test
@@ -176,9 +176,9 @@ class MemoryStorageTest {
         memory.append(run(1, 1, "a"));
         memory.writeHardState(VOTED);
         memory.close();
-        StoredState told = memory.open(SELF, FOUNDING);
+        StoredState opened = memory.open(SELF, INITIAL_MEMBERSHIP);
 
-        assertThat(openedAfterACrash()).isEqualTo(told);
+        assertThat(openedAfterACrash()).isEqualTo(opened);
     }
 
     @Test

@@ -109,7 +109,7 @@ final class Catalog implements Closeable {
                 files.finish();
             }
             if (!fits(bytes)) {
-                throw new NoRoomException(new IOException("it cannot grow for group " + entry.id()));
+                throw new DiskFullException(new IOException("it cannot grow for group " + entry.id()));
             }
         });
     }

@@ -101,7 +101,7 @@ record CatalogEntry(
         }
         NodeIdentity identity = owner().identity();
         byte[] name = identity.cluster().getBytes(StandardCharsets.US_ASCII);
-        byte[] membership = owner().founding().encode();
+        byte[] membership = owner().initialMembership().encode();
         ByteBuffer out =
                 ByteBuffer.allocate(FIXED_BYTES + name.length + Long.BYTES + Integer.BYTES + membership.length);
         out.put(encodeChange()).put(FIXED_BYTES - 1, (byte) name.length).put(name);

@@ -113,7 +113,7 @@ final class CatalogFiles implements Closeable {
 
         private boolean allocate(long wantedSize) throws IOException {
             try {
-                file = disk.create(name + FileNames.NEW);
+                file = disk.create(name + FileNames.TEMPORARY);
                 file.preallocate(wantedSize);
                 return true;
             } catch (IOException e) {
@@ -122,7 +122,7 @@ final class CatalogFiles implements Closeable {
                 }
                 if (file != null) {
                     close();
-                    disk.delete(name + FileNames.NEW);
+                    disk.delete(name + FileNames.TEMPORARY);
                 }
                 return false;
             }

@@ -10,10 +10,10 @@ public final class CorruptionException extends StorageException {
 
     private static final long serialVersionUID = 1L;
 
-    private static final String WHAT_TO_DO =
+    private static final String REMEDY =
             "; do not run the node on this directory: it may have lost votes or acknowledged entries. Remove it from the cluster and add it again under a new id with an empty directory";
 
-    private static final String WHAT_TO_DO_ABOUT_A_SNAPSHOT =
+    private static final String SNAPSHOT_REMEDY =
             "; the corrupt data was not used; the next snapshot taken or received replaces it";
 
     private final String file;
@@ -22,12 +22,12 @@ public final class CorruptionException extends StorageException {
     private final String problem;
 
     CorruptionException(String directory, String file, long offset, long index, String problem) {
-        this(new Place(directory, file, offset, index), problem, WHAT_TO_DO);
+        this(new Place(directory, file, offset, index), problem, REMEDY);
     }
 
-    private CorruptionException(Place place, String problem, String whatToDo) {
+    private CorruptionException(Place place, String problem, String remedy) {
         super("the store in " + place.directory + " is corrupt: "
-                + findingOf(place.file, place.offset, place.index, problem) + whatToDo);
+                + findingOf(place.file, place.offset, place.index, problem) + remedy);
         this.file = place.file;
         this.offset = place.offset;
         this.index = place.index;
@@ -38,7 +38,7 @@ public final class CorruptionException extends StorageException {
 
     /** Corruption of a snapshot, which alone does not make the store unusable. */
     static CorruptionException ofSnapshot(String directory, String file, long offset, String problem) {
-        return new CorruptionException(new Place(directory, file, offset, 0), problem, WHAT_TO_DO_ABOUT_A_SNAPSHOT);
+        return new CorruptionException(new Place(directory, file, offset, 0), problem, SNAPSHOT_REMEDY);
     }
 
     private static String findingOf(String file, long offset, long index, String problem) {

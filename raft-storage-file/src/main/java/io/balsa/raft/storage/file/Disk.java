@@ -126,6 +126,6 @@ public interface Disk {
      * implementation matches the operating systems' error messages.
      */
     default boolean isFull(IOException failure) {
-        return OutOfSpace.isSaidBy(failure);
+        return OutOfSpace.isReportedBy(failure);
     }
 }

@@ -21,8 +21,8 @@ final class Examination {
     private final IdentityFile identity;
     private final boolean inUse;
     private final List<CorruptionException> refusals = new ArrayList<>();
-    private final List<CorruptionException> damagedSnapshots = new ArrayList<>();
-    private final List<CorruptionException> newerDamaged = new ArrayList<>(); // newer than the newest intact snapshot
+    private final List<CorruptionException> corruptSnapshots = new ArrayList<>();
+    private final List<CorruptionException> newerCorrupt = new ArrayList<>(); // newer than the newest intact snapshot
     private Optional<HardStateFound> hardState = Optional.empty();
     private Optional<SnapshotInfo> newest = Optional.empty();
 
@@ -58,13 +58,13 @@ final class Examination {
         int segments = (int) files.stream().filter(FileNames::isSegment).count();
         StoreReport report = new StoreReport(
                 owner(),
-                identity.founding(),
+                identity.initialMembership(),
                 inUse,
                 hardState.map(HardStateFound::state),
                 logOf(recovery.replayed(), segments, logBytes),
                 snapshots,
                 refusals,
-                damagedSnapshots);
+                corruptSnapshots);
         return new Found(report, recovery.replayed().index());
     }
 
@@ -148,7 +148,7 @@ final class Examination {
     }
 
     List<CorruptionException> corruptSnapshots() {
-        return damagedSnapshots;
+        return corruptSnapshots;
     }
 
     List<StoreReport.Snapshot> readSnapshots(List<String> files, boolean whole) throws IOException {
@@ -156,7 +156,7 @@ final class Examination {
         List<String> names = files.stream()
                 .filter(FileNames::isSnapshot)
                 .map(FileNames::lastOf)
-                .sorted(Snapshots.BY_AGE.reversed())
+                .sorted(Snapshots.OLDEST_FIRST.reversed())
                 .map(FileNames::snapshot)
                 .toList();
         for (String name : names) {
@@ -181,9 +181,9 @@ final class Examination {
             if (inUse && !disk.list().contains(name)) {
                 throw new IOException(name + " was deleted during the read", e);
             }
-            damagedSnapshots.add(e);
+            corruptSnapshots.add(e);
             if (newest.isEmpty()) {
-                newerDamaged.add(e);
+                newerCorrupt.add(e);
             }
         }
         return new StoreReport.Snapshot(name, FileNames.lastOf(name), info);
@@ -191,7 +191,7 @@ final class Examination {
 
     private void requireCovered(RecoveredLog log) {
         try {
-            SnapshotRecovery.requireCovered(disk, log, newest, newerDamaged);
+            SnapshotRecovery.requireCovered(disk, log, newest, newerCorrupt);
         } catch (CorruptionException e) {
             if (!inUse) {
                 refusals.add(e);
@@ -207,7 +207,7 @@ final class Examination {
                 segments,
                 bytes,
                 log.tally().runs(),
-                log.tally().runsBehind(),
+                log.tally().tornRuns(),
                 log.tally().closed(),
                 memberships.stream()
                         .reduce((earlier, later) -> later)

@@ -25,7 +25,7 @@ final class FailureLatch {
         check();
         try {
             step.run();
-        } catch (NoRoomException e) {
+        } catch (DiskFullException e) {
             throw new StorageFullException("no disk space to " + describe(action, e), e);
         } catch (IOException e) {
             StorageException failed = new StorageException("cannot " + describe(action, e), e);

@@ -17,13 +17,13 @@ final class FileNames {
     static final String RESTORING = IDENTITY + ".restoring";
 
     /** The repair marker. It exists until a leader has replicated the lost entries again. */
-    static final String MENDING = "mending";
+    static final String REPAIR_MARKER = "mending";
 
     /** The suffix of a temporary file. */
-    static final String NEW = ".new";
+    static final String TEMPORARY = ".new";
 
     /** The {@link Reserve} for writes in flight. */
-    static final String RESERVE = "reserve" + NEW;
+    static final String RESERVE = "reserve" + TEMPORARY;
 
     /** The {@link Reserve} for a new leader's first entries. It is kept across restarts. */
     static final String ELECTION_RESERVE = "election-reserve";
@@ -32,19 +32,19 @@ final class FileNames {
     static final String PART = ".part";
 
     /** The suffix of a corrupt file that is set aside until the repair ends. */
-    static final String DAMAGED = ".damaged";
+    static final String SET_ASIDE = ".damaged";
 
     /** The local snapshot that is being written. */
-    static final String OWN_SNAPSHOT = "snapshot" + NEW;
+    static final String LOCAL_SNAPSHOT = "snapshot" + TEMPORARY;
 
     /** The file that a local snapshot is adding to the pool of file sets. */
-    static final String OWN_CONTENT = "file" + NEW;
+    static final String LOCAL_CONTENT = "file" + TEMPORARY;
 
     /** The suffix of a pool file that was found corrupt. */
     static final String CORRUPT = ".corrupt";
 
     /** Makes the next start verify the whole snapshot, even if the state machine does not need it. */
-    static final String VERIFY = "verify" + NEW;
+    static final String VERIFY = "verify" + TEMPORARY;
 
     private static final Pattern CONTENT = Pattern.compile("file-[0-9a-f]{64}\\.dat");
     private static final HexFormat HEX = HexFormat.of();
@@ -97,38 +97,38 @@ final class FileNames {
     }
 
     static boolean isCorruptContent(String name) {
-        return name.endsWith(CORRUPT) && isContent(without(CORRUPT, name));
+        return name.endsWith(CORRUPT) && isContent(stripSuffix(CORRUPT, name));
     }
 
     /** Whether the file is a complete or partial pool file. */
     static boolean isPooled(String name) {
-        return name.equals(OWN_CONTENT) || isContent(name.endsWith(PART) ? without(PART, name) : name);
+        return name.equals(LOCAL_CONTENT) || isContent(name.endsWith(PART) ? stripSuffix(PART, name) : name);
     }
 
     /** Whether the file is a snapshot that is being received. */
     static boolean isPart(String name) {
-        return name.endsWith(PART) && isSnapshot(without(PART, name));
+        return name.endsWith(PART) && isSnapshot(stripSuffix(PART, name));
     }
 
     /** Whether this is a temporary file of the store, which startup deletes. */
-    static boolean isUnfinished(String name) {
-        return List.of(OWN_SNAPSHOT, OWN_CONTENT, VERIFY, RESERVE).contains(name)
-                || (name.endsWith(NEW) && (isStored(without(NEW, name)) || isSetAside(without(NEW, name))));
+    static boolean isTemporary(String name) {
+        return List.of(LOCAL_SNAPSHOT, LOCAL_CONTENT, VERIFY, RESERVE).contains(name)
+                || (name.endsWith(TEMPORARY) && (isStored(stripSuffix(TEMPORARY, name)) || isSetAside(stripSuffix(TEMPORARY, name))));
     }
 
     /** Whether this is a corrupt file that a repair has set aside. */
     static boolean isSetAside(String name) {
-        return name.endsWith(DAMAGED) && isStored(without(DAMAGED, name));
+        return name.endsWith(SET_ASIDE) && isStored(stripSuffix(SET_ASIDE, name));
     }
 
     /** Strips a suffix that the name is known to have. */
-    static String without(String ending, String name) {
-        return name.substring(0, name.length() - ending.length());
+    static String stripSuffix(String suffix, String name) {
+        return name.substring(0, name.length() - suffix.length());
     }
 
     /** Whether this is the final name of a store file, in any format. */
     static boolean isStored(String name) {
-        return List.of(IDENTITY, HARD_STATE, MENDING).contains(name)
+        return List.of(IDENTITY, HARD_STATE, REPAIR_MARKER).contains(name)
                 || isSegment(name)
                 || isSnapshot(name)
                 || SharedNames.isStored(name);

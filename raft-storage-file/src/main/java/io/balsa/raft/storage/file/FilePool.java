@@ -73,7 +73,7 @@ final class FilePool {
             if (FileNames.isSnapshot(name)
                     || (FileNames.isPart(name) && FileNames.lastOf(name).index() > coveredIndex)
                     || (FileNames.isSetAside(name)
-                            && FileNames.isSnapshot(FileNames.without(FileNames.DAMAGED, name)))) {
+                            && FileNames.isSnapshot(FileNames.stripSuffix(FileNames.SET_ASIDE, name)))) {
                 entriesOf(name).forEach(entry -> entries.put(FileNames.content(entry), entry));
             }
         }

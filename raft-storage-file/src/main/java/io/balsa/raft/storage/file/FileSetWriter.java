@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class FileSetWriter {
 
-    private static final String TEMPORARY = FileNames.OWN_CONTENT;
+    private static final String TEMPORARY = FileNames.LOCAL_CONTENT;
 
     private final Disk disk;
     private final FilePool pool;

@@ -32,7 +32,7 @@ final class FileStamp {
     static final int HARD_STATE_MAGIC = 0x42414c48; // "BALH"
     static final int SEGMENT_MAGIC = 0x42414c53; // "BALS"
     static final int SNAPSHOT_MAGIC = 0x42414c50; // "BALP"
-    static final int MENDING_MAGIC = 0x42414c4d; // "BALM"
+    static final int REPAIR_MAGIC = 0x42414c4d; // "BALM"
 
     private static final int CRC_AT = 4;
     private static final int CHECKED_FROM = 8;
@@ -65,7 +65,7 @@ final class FileStamp {
     }
 
     /** Whether the block, from 0 to its limit, has this magic and a valid checksum. The format is not checked. */
-    static boolean isSound(ByteBuffer block, int magic) {
+    static boolean isIntact(ByteBuffer block, int magic) {
         return block.limit() >= BYTES && block.getInt(0) == magic && block.getInt(CRC_AT) == crcOf(block);
     }
 

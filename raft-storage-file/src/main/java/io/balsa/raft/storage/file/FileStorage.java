@@ -86,14 +86,14 @@ public final class FileStorage implements Storage {
     }
 
     @Override
-    public StoredState open(NodeIdentity identity, Membership founding) {
+    public StoredState open(NodeIdentity identity, Membership initialMembership) {
         Objects.requireNonNull(identity, "identity");
-        Objects.requireNonNull(founding, "founding");
+        Objects.requireNonNull(initialMembership, "founding");
         if (store != null || failure != null) {
             throw new IllegalStateException("a FileStorage can be opened only once; create a new one");
         }
         try {
-            OpenStore opened = StoreOpening.open(new NamingDisk(disk), settings, request, identity, founding);
+            OpenStore opened = StoreOpening.open(new NamingDisk(disk), settings, request, identity, initialMembership);
             recovery = opened.recovery();
             store = opened;
             return opened.state();
@@ -181,7 +181,7 @@ public final class FileStorage implements Storage {
      */
     @Override
     public void finishRepair() {
-        write("the end of the repair", store -> MendingFile.delete(disk));
+        write("the end of the repair", store -> RepairMarker.delete(disk));
     }
 
     @Override
@@ -285,10 +285,10 @@ public final class FileStorage implements Storage {
             return;
         }
         store = null;
-        boolean sound = failure == null && opened.snapshots().isDirectorySound();
+        boolean healthy = failure == null && opened.snapshots().isDirectoryDurable();
         failure = new StorageException("the store in " + disk + " is closed");
         try (opened) {
-            if (sound) {
+            if (healthy) {
                 opened.markClosed();
             }
         } catch (IOException e) {
@@ -318,7 +318,7 @@ public final class FileStorage implements Storage {
         OpenStore opened = requireOpen();
         try {
             write.to(opened);
-        } catch (NoRoomException e) {
+        } catch (DiskFullException e) {
             throw new StorageFullException("no disk space for " + what + " in " + disk + ": " + reasonOf(e), e);
         } catch (IOException e) {
             failure = e;

@@ -43,7 +43,7 @@ final class GroupDirectories {
             } catch (IOException e) {
                 // If the directory exists, it was the sync that failed, and a second one could falsely succeed.
                 throw disk.isFull(e) && !disk.list().contains(SharedNames.directory(group))
-                        ? new NoRoomException(e)
+                        ? new DiskFullException(e)
                         : e;
             }
             existing.add(SharedNames.directory(group));

@@ -98,7 +98,7 @@ final class GroupExamination {
                 membershipIn(log));
         return new StoreReport(
                 owner.identity(),
-                owner.founding(),
+                owner.initialMembership(),
                 inUse,
                 Optional.of(group.hardState()),
                 summary,

@@ -50,7 +50,7 @@ final class GroupOpening {
         if (snapshots.newest().isPresent()
                 && request.discardedStore()
                         .equals(OptionalLong.of(entry().owner().identity().storeId()))
-                && !isAlone()) {
+                && !isSoleVoter()) {
             discard();
         }
         if (covered().index() < entry().syncedSnapshot()) {
@@ -60,7 +60,7 @@ final class GroupOpening {
             store.catalog.update(id, entry -> entry.withPromised(LogPosition.ZERO));
         }
         store.catalog.commit(index.catalogVersion());
-        tidy();
+        deleteObsolete();
         return state();
     }
 
@@ -80,7 +80,7 @@ final class GroupOpening {
                         directory, index.baseIndex(), snapshots.newest(), snapshots.corruption())
                 .or(() -> index.corrupt().map(run -> run.corruption(store.parts.disk(), id)));
         if (corruption.isPresent()) {
-            if (!store.parts.settings().repairFromPeers() || isAlone()) {
+            if (!store.parts.settings().repairFromPeers() || isSoleVoter()) {
                 throw corruption.get();
             }
             store.report("group " + id + ": " + corruption.get().finding());
@@ -137,7 +137,7 @@ final class GroupOpening {
         if (store.directories.exists(id)) {
             for (String name : directory.list()) {
                 if (FileNames.isSnapshot(name)) {
-                    directory.rename(name, name + FileNames.DAMAGED);
+                    directory.rename(name, name + FileNames.SET_ASIDE);
                 }
             }
             directory.syncDirectory();
@@ -145,13 +145,13 @@ final class GroupOpening {
         snapshots = store.directories.findSnapshots(entry(), 0);
     }
 
-    private void tidy() throws IOException {
+    private void deleteObsolete() throws IOException {
         for (String name : store.directories.list(id)) {
-            if (FileNames.isUnfinished(name) || (FileNames.isSetAside(name) && !isRepairing())) {
+            if (FileNames.isTemporary(name) || (FileNames.isSetAside(name) && !isRepairing())) {
                 directory.delete(name);
             }
         }
-        snapshots.tidy(store.parts.settings().snapshotsToKeep());
+        snapshots.deleteObsolete(store.parts.settings().snapshotsToKeep());
     }
 
     private StoredState state() throws IOException {
@@ -163,7 +163,7 @@ final class GroupOpening {
             if (unread.isEmpty()) {
                 return new StoredState(
                         entry.owner().identity(),
-                        entry.owner().founding(),
+                        entry.owner().initialMembership(),
                         entry.hardState(),
                         log.base(),
                         log.last(),
@@ -194,7 +194,7 @@ final class GroupOpening {
      * Whether this node is the only voter. A log under repair had other voters, but may have lost the entry that names
      * them.
      */
-    private boolean isAlone() throws IOException {
-        return !isRepairing() && index.log().isAlone(store.segments, entry().owner(), snapshots.newest());
+    private boolean isSoleVoter() throws IOException {
+        return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newest());
     }
 }

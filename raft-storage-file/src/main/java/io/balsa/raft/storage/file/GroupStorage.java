@@ -45,9 +45,9 @@ final class GroupStorage implements Storage, Snapshots.Owner {
     }
 
     @Override
-    public StoredState open(NodeIdentity identity, Membership founding) {
-        IdentityFile asking = new IdentityFile(
-                Objects.requireNonNull(identity, "identity"), Objects.requireNonNull(founding, "founding"));
+    public StoredState open(NodeIdentity identity, Membership initialMembership) {
+        IdentityFile requested = new IdentityFile(
+                Objects.requireNonNull(identity, "identity"), Objects.requireNonNull(initialMembership, "founding"));
         if (opened != null) {
             throw new IllegalStateException("a view of a group can be opened only once; ask for a new one");
         }
@@ -58,8 +58,8 @@ final class GroupStorage implements Storage, Snapshots.Owner {
         try {
             GroupIndex index = store.indexes.get(id);
             if (index == null) {
-                store.prepare(id, asking);
-                index = store.create(id, asking, LogPosition.ZERO);
+                store.prepare(id, requested);
+                index = store.create(id, requested, LogPosition.ZERO);
             }
             Disk directory = store.directories.of(id);
             store.catalog.entry(id).owner().requireOwner(directory, identity);

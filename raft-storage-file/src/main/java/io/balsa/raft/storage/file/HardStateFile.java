@@ -35,7 +35,7 @@ final class HardStateFile implements Closeable {
 
     private static final long FIRST_VERSION = 1;
 
-    private static final Comparator<Slot> BY_AGE =
+    private static final Comparator<Slot> OLDEST_FIRST =
             Comparator.comparingLong(Slot::version).thenComparingLong(Slot::logSynced);
 
     private final DiskFile file;
@@ -44,12 +44,12 @@ final class HardStateFile implements Closeable {
     private long logSynced;
     private Slot newest;
 
-    private record Slot(int place, long version, HardState state, long logSynced) {}
+    private record Slot(int slotIndex, long version, HardState state, long logSynced) {}
 
     private HardStateFile(DiskFile file, NodeIdentity identity, List<Slot> slots) {
         this.file = file;
         this.identity = identity;
-        this.newest = slots.stream().max(BY_AGE).orElseThrow();
+        this.newest = slots.stream().max(OLDEST_FIRST).orElseThrow();
         this.slotLost = slots.size() < 2;
         this.logSynced = slots.stream().mapToLong(Slot::logSynced).max().orElseThrow();
     }
@@ -57,9 +57,9 @@ final class HardStateFile implements Closeable {
     /** Writes the file of a new store under its temporary name. */
     static void prepare(Disk disk, NodeIdentity identity, HardState state) throws IOException {
         ByteBuffer contents = ByteBuffer.allocate(FILE_BYTES);
-        for (int place = 0; place < 2; place++) {
+        for (int slotIndex = 0; slotIndex < 2; slotIndex++) {
             contents.put(
-                    place * SLOT_DISTANCE, encode(new Slot(place, FIRST_VERSION, state, 0), identity), 0, SLOT_BYTES);
+                    slotIndex * SLOT_DISTANCE, encode(new Slot(slotIndex, FIRST_VERSION, state, 0), identity), 0, SLOT_BYTES);
         }
         NewFile.prepare(disk, FileNames.HARD_STATE, contents, FILE_BYTES).close();
     }
@@ -71,9 +71,9 @@ final class HardStateFile implements Closeable {
         try {
             List<Slot> slots = new ArrayList<>();
             BadBlocks bad = new BadBlocks();
-            for (int place = 0; place < 2; place++) {
-                long at = (long) place * SLOT_DISTANCE;
-                decode(place, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
+            for (int slotIndex = 0; slotIndex < 2; slotIndex++) {
+                long at = (long) slotIndex * SLOT_DISTANCE;
+                decode(slotIndex, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
                         .ifPresent(slots::add);
                 if (!bad.isEmpty()) { // unlike a torn slot, it may hold a vote that was sent
                     throw new CorruptionException(
@@ -127,7 +127,7 @@ final class HardStateFile implements Closeable {
      */
     void repair(long durableLog) throws IOException {
         logSynced = durableLog;
-        newest = new Slot(newest.place, newest.version, newest.state, durableLog);
+        newest = new Slot(newest.slotIndex, newest.version, newest.state, durableLog);
         write(newest); // in place and first: the other slot may hold the only durable copy
         replaceOlder(newest.version, newest.state, durableLog);
     }
@@ -143,13 +143,13 @@ final class HardStateFile implements Closeable {
     }
 
     private void replaceOlder(long version, HardState state, long durableLog) throws IOException {
-        Slot slot = new Slot(1 - newest.place, version, state, durableLog);
+        Slot slot = new Slot(1 - newest.slotIndex, version, state, durableLog);
         write(slot);
         newest = slot;
     }
 
     private void write(Slot slot) throws IOException {
-        file.writeAll(encode(slot, identity), (long) slot.place * SLOT_DISTANCE);
+        file.writeAll(encode(slot, identity), (long) slot.slotIndex * SLOT_DISTANCE);
         file.force();
     }
 
@@ -160,9 +160,9 @@ final class HardStateFile implements Closeable {
         return FileStamp.seal(block);
     }
 
-    private static Optional<Slot> decode(int place, ByteBuffer block, NodeIdentity identity) {
+    private static Optional<Slot> decode(int slotIndex, ByteBuffer block, NodeIdentity identity) {
         if (block.limit() != SLOT_BYTES
-                || !FileStamp.isSound(block, FileStamp.HARD_STATE_MAGIC)
+                || !FileStamp.isIntact(block, FileStamp.HARD_STATE_MAGIC)
                 || FileStamp.formatOf(block) != FileStamp.FORMAT
                 || !FileStamp.identityOf(block).equals(identity)) {
             return Optional.empty();
@@ -171,7 +171,7 @@ final class HardStateFile implements Closeable {
         long term = block.getLong();
         long vote = block.getLong();
         HardState state = new HardState(term, vote == 0 ? Optional.empty() : Optional.of(NodeId.of(vote)));
-        return Optional.of(new Slot(place, version, state, block.getLong()));
+        return Optional.of(new Slot(slotIndex, version, state, block.getLong()));
     }
 
     @Override

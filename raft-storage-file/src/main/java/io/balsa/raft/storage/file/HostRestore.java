@@ -97,7 +97,7 @@ final class HostRestore {
 
     private static StoredState open(SharedStore store, Storage storage, int group) {
         IdentityFile owner = store.catalog.entry(group).owner();
-        return storage.open(owner.identity(), owner.founding());
+        return storage.open(owner.identity(), owner.initialMembership());
     }
 
     private StorageException otherStore(String evidence) {

@@ -16,13 +16,13 @@ import java.util.Optional;
  * ever changes. After the {@linkplain FileStamp stamp} come the length of the membership (u32) and
  * {@link Membership#encode its encoding}.
  */
-record IdentityFile(NodeIdentity identity, Membership founding, int format) {
+record IdentityFile(NodeIdentity identity, Membership initialMembership, int format) {
 
     // Far more than any membership needs, so that a corrupt file size cannot exhaust the memory.
     private static final int MAX_BYTES = 128 * 1024 * 1024;
 
-    IdentityFile(NodeIdentity identity, Membership founding) {
-        this(identity, founding, FileStamp.FORMAT);
+    IdentityFile(NodeIdentity identity, Membership initialMembership) {
+        this(identity, initialMembership, FileStamp.FORMAT);
     }
 
     /**
@@ -36,12 +36,12 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
                 .reduce((earlier, later) -> later)
                 .map(entry -> Membership.decode(entry.data()))
                 .or(() -> snapshot.map(SnapshotInfo::membership))
-                .orElse(founding);
+                .orElse(initialMembership);
         return latest.voters().stream().allMatch(identity.node()::equals);
     }
 
     IdentityFile withFileSets() {
-        return new IdentityFile(identity, founding, FileStamp.FILE_SET_FORMAT);
+        return new IdentityFile(identity, initialMembership, FileStamp.FILE_SET_FORMAT);
     }
 
     /** Raises the stored format atomically; durable once the directory is synced. */
@@ -49,15 +49,15 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
         if (format == FileStamp.FILE_SET_FORMAT) {
             return;
         }
-        if (disk.list().contains(FileNames.IDENTITY + FileNames.NEW)) {
-            disk.delete(FileNames.IDENTITY + FileNames.NEW);
+        if (disk.list().contains(FileNames.IDENTITY + FileNames.TEMPORARY)) {
+            disk.delete(FileNames.IDENTITY + FileNames.TEMPORARY);
         }
         NewFile.prepare(disk, FileNames.IDENTITY, withFileSets().encode(), 0).close();
         NewFile.publish(disk, FileNames.IDENTITY);
     }
 
     ByteBuffer encode() {
-        byte[] membership = founding.encode();
+        byte[] membership = initialMembership.encode();
         ByteBuffer block = FileStamp.begin(
                 FileStamp.IDENTITY_MAGIC, FileStamp.BYTES + Integer.BYTES + membership.length, identity, format);
         return FileStamp.seal(block.putInt(membership.length).put(membership));
@@ -69,8 +69,8 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
         try (DiskFile file = disk.open(FileNames.IDENTITY)) {
             block = file.readAll(ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES)), 0);
         }
-        if (!FileStamp.isSound(block, FileStamp.IDENTITY_MAGIC)) {
-            throw damaged(disk, "not an identity file, or checksum mismatch");
+        if (!FileStamp.isIntact(block, FileStamp.IDENTITY_MAGIC)) {
+            throw corrupt(disk, "not an identity file, or checksum mismatch");
         }
         if (FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT && block.limit() == FileStamp.BYTES) {
             throw new StorageException(
@@ -86,34 +86,34 @@ record IdentityFile(NodeIdentity identity, Membership founding, int format) {
         try {
             NodeIdentity identity = FileStamp.identityOf(block);
             if (block.getInt() != block.remaining()) {
-                throw damaged(disk, "the length field does not match the file size");
+                throw corrupt(disk, "the length field does not match the file size");
             }
             byte[] membership = new byte[block.remaining()];
             block.get(membership);
             return new IdentityFile(identity, Membership.decode(membership), FileStamp.formatOf(block));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            throw damaged(disk, "the contents cannot be decoded (" + e.getMessage() + ")");
+            throw corrupt(disk, "the contents cannot be decoded (" + e.getMessage() + ")");
         }
     }
 
     /** Throws unless the store belongs to this cluster and node. */
-    void requireOwner(Disk disk, NodeIdentity asking) {
-        requireOwner(disk, identity, asking);
+    void requireOwner(Disk disk, NodeIdentity requested) {
+        requireOwner(disk, identity, requested);
     }
 
-    static void requireOwner(Disk disk, NodeIdentity identity, NodeIdentity asking) {
-        if (!identity.cluster().equals(asking.cluster())) {
+    static void requireOwner(Disk disk, NodeIdentity identity, NodeIdentity requested) {
+        if (!identity.cluster().equals(requested.cluster())) {
             throw new StorageException("the store in " + disk + " belongs to cluster '" + identity.cluster()
-                    + "', not to '" + asking.cluster() + "'; give the server a directory of its own");
+                    + "', not to '" + requested.cluster() + "'; give the server a directory of its own");
         }
-        if (!identity.node().equals(asking.node())) {
+        if (!identity.node().equals(requested.node())) {
             throw new StorageException("the store in " + disk + " belongs to node "
-                    + identity.node().value() + ", not to node " + asking.node().value()
+                    + identity.node().value() + ", not to node " + requested.node().value()
                     + "; give the server a directory of its own");
         }
     }
 
-    private static CorruptionException damaged(Disk disk, String problem) {
+    private static CorruptionException corrupt(Disk disk, String problem) {
         return new CorruptionException(disk.toString(), FileNames.IDENTITY, 0, 0, problem);
     }
 }

@@ -15,15 +15,15 @@ import java.util.function.LongConsumer;
 final class InspectedDisk implements Disk {
 
     private final Disk disk;
-    private final List<String> nameless;
+    private final List<String> unpublished;
     private LongConsumer counter = bytes -> {};
 
     /**
      * Wraps a disk without accessing it. The list holds the final names of the files that still have temporary ones.
      */
-    InspectedDisk(Disk disk, List<String> nameless) {
+    InspectedDisk(Disk disk, List<String> unpublished) {
         this.disk = disk;
-        this.nameless = List.copyOf(nameless);
+        this.unpublished = List.copyOf(unpublished);
     }
 
     /** Reports the size of each later read to {@code counter}. */
@@ -39,13 +39,13 @@ final class InspectedDisk implements Disk {
     @Override
     public List<String> list() throws IOException {
         List<String> files = new ArrayList<>(disk.list());
-        files.addAll(nameless);
+        files.addAll(unpublished);
         return files;
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new CountedFile(disk.open(nameless.contains(name) ? name + FileNames.NEW : name));
+        return new CountedFile(disk.open(unpublished.contains(name) ? name + FileNames.TEMPORARY : name));
     }
 
     @Override

@@ -70,35 +70,35 @@ final class LogReader implements Closeable {
     }
 
     /** Reads and verifies these ranges of entries. */
-    List<EntryRun> read(List<RunIndex.Piece> pieces) throws IOException {
-        List<EntryRun> runs = new ArrayList<>(pieces.size());
-        for (RunIndex.Piece piece : pieces) {
-            EntryRun whole = piece.staged().isPresent() ? piece.staged().get() : readRun(piece);
-            runs.add(whole.slice(piece.from(), piece.to()));
+    List<EntryRun> read(List<RunIndex.Range> ranges) throws IOException {
+        List<EntryRun> runs = new ArrayList<>(ranges.size());
+        for (RunIndex.Range range : ranges) {
+            EntryRun whole = range.staged().isPresent() ? range.staged().get() : readRun(range);
+            runs.add(whole.slice(range.from(), range.to()));
         }
         return runs;
     }
 
-    private EntryRun readRun(RunIndex.Piece piece) throws IOException {
-        ByteBuffer record = readRecord(piece);
-        return RecordHeader.decode(record, 0, piece.offset(), identity.storeId())
-                .filter(header -> header.length() == piece.length())
+    private EntryRun readRun(RunIndex.Range range) throws IOException {
+        ByteBuffer record = readRecord(range);
+        return RecordHeader.decode(record, 0, range.offset(), identity.storeId())
+                .filter(header -> header.length() == range.length())
                 .flatMap(header -> RecordBody.decode(
                         header, record.slice(RecordHeader.BYTES, record.limit() - RecordHeader.BYTES)))
-                .orElseThrow(() -> damaged(piece));
+                .orElseThrow(() -> corrupt(range));
     }
 
-    private synchronized ByteBuffer readRecord(RunIndex.Piece piece) throws IOException {
+    private synchronized ByteBuffer readRecord(RunIndex.Range range) throws IOException {
         if (closed) {
             throw new IOException("the log reader is closed");
         }
-        Long base = bases.floor(piece.offset());
+        Long base = bases.floor(range.offset());
         if (base == null) {
-            throw new StorageException("entry " + piece.from() + " was compacted into a snapshot during the read");
+            throw new StorageException("entry " + range.from() + " was compacted into a snapshot during the read");
         }
         try {
-            ByteBuffer record = ByteBuffer.allocate(RecordHeader.BYTES + piece.length());
-            return BadBlocks.read(fileAt(base), record, piece.offset() - base);
+            ByteBuffer record = ByteBuffer.allocate(RecordHeader.BYTES + range.length());
+            return BadBlocks.read(fileAt(base), record, range.offset() - base);
         } catch (IOException e) {
             DiskFile broken = openFiles.remove(base);
             if (broken != null) {
@@ -122,14 +122,14 @@ final class LogReader implements Closeable {
         return file;
     }
 
-    private CorruptionException damaged(RunIndex.Piece piece) {
-        Long base = bases.floor(piece.offset());
+    private CorruptionException corrupt(RunIndex.Range range) {
+        Long base = bases.floor(range.offset());
         long start = base == null ? 0 : base;
         return new CorruptionException(
                 disk.toString(),
                 FileNames.segment(start),
-                piece.offset() - start,
-                piece.from(),
+                range.offset() - start,
+                range.from(),
                 "the log record is corrupt");
     }
 

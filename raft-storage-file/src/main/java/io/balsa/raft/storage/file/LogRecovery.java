@@ -30,12 +30,12 @@ final class LogRecovery {
     private boolean complete; // the log was replayed without corruption
     private boolean continued; // the last record leads to the next segment
     private long end;
-    private long endOfRemains;
+    private long endOfTornTail;
     private int chain;
     private long synced;
     private long hardStateVersion;
     private long runs;
-    private int runsBehind;
+    private int tornRuns;
     private boolean closed;
     private boolean unreadableEnd; // the record at the end may have been acknowledged, so it is no torn write
 
@@ -49,18 +49,18 @@ final class LogRecovery {
     RecoveredLog recover(List<String> files) throws IOException {
         List<String> names = segmentsOf(files);
         if (names.isEmpty()) {
-            throw damaged(FileNames.segment(0), 0, "the segment is missing");
+            throw corrupt(FileNames.segment(0), 0, "the segment is missing");
         }
-        beginWith(readHeader(names.get(0)));
+        startAt(readHeader(names.get(0)));
         while (replay(active())) {
             continued = true;
-            goOnIn(requireSegmentAt(end, names));
+            enter(requireSegmentAt(end, names));
         }
         List<SegmentHeader> unused = new ArrayList<>();
         for (String later : names.subList(entered.size(), names.size())) {
             unused.add(readHeader(later));
         }
-        searchBehindEnd(this::observeBehind);
+        searchTail(this::observeTorn);
         for (SegmentHeader later : unused) {
             search(later);
         }
@@ -70,7 +70,7 @@ final class LogRecovery {
     }
 
     private RecoveredLog recovered(List<SegmentHeader> unused, long durable) {
-        RecoveredLog.Tally tally = new RecoveredLog.Tally(runs, runsBehind, closed);
+        RecoveredLog.Tally tally = new RecoveredLog.Tally(runs, tornRuns, closed);
         return new RecoveredLog(
                 index,
                 summary,
@@ -78,7 +78,7 @@ final class LogRecovery {
                 List.copyOf(entered),
                 unused,
                 end,
-                endOfRemains,
+                endOfTornTail,
                 chain,
                 durable,
                 hardStateVersion);
@@ -96,7 +96,7 @@ final class LogRecovery {
         List<String> names = segmentsOf(files);
         if (!entered.isEmpty()) {
             walk(active(), end, tail);
-            searchBehindEnd(header -> {});
+            searchTail(header -> {});
         }
         List<String> later = names.subList(Math.min(entered.size(), names.size()), names.size());
         for (String name : later) {
@@ -133,23 +133,23 @@ final class LogRecovery {
 
     /** The part that {@link #recover} has replayed, whether it returned or threw. */
     Replayed replayed() {
-        return new Replayed(index, summary, new RecoveredLog.Tally(runs, runsBehind, closed));
+        return new Replayed(index, summary, new RecoveredLog.Tally(runs, tornRuns, closed));
     }
 
     private SegmentHeader readHeader(String name) throws IOException {
         SegmentHeader header =
-                SegmentHeader.read(disk, name).orElseThrow(() -> damaged(name, 0, "the segment header is corrupt"));
+                SegmentHeader.read(disk, name).orElseThrow(() -> corrupt(name, 0, "the segment header is corrupt"));
         if (!header.identity().equals(identity)) {
-            throw damaged(name, 0, "the segment belongs to another store, " + header.identity());
+            throw corrupt(name, 0, "the segment belongs to another store, " + header.identity());
         }
         if (header.base() != FileNames.baseOf(name)) {
-            throw damaged(name, 0, "the segment header does not match the file name");
+            throw corrupt(name, 0, "the segment header does not match the file name");
         }
         return header;
     }
 
     /** Starts at the oldest existing segment. The caller checks that a snapshot covers everything before it. */
-    private void beginWith(SegmentHeader first) {
+    private void startAt(SegmentHeader first) {
         entered.add(first);
         end = first.base();
         chain = first.chain();
@@ -160,7 +160,7 @@ final class LogRecovery {
      * Enters the next segment. If it does not follow the last entry, a snapshot has replaced the log, which restarts
      * here.
      */
-    private void goOnIn(SegmentHeader segment) {
+    private void enter(SegmentHeader segment) {
         entered.add(segment);
         continued = false;
         if (!segment.before().equals(summary.last())) {
@@ -177,11 +177,11 @@ final class LogRecovery {
     private SegmentHeader requireSegmentAt(long base, List<String> names) throws IOException {
         String name = FileNames.segment(base);
         if (!names.contains(name)) {
-            throw damaged(name, 0, "the segment is missing");
+            throw corrupt(name, 0, "the segment is missing");
         }
         SegmentHeader segment = readHeader(name);
         if (segment.chain() != chain) {
-            throw damaged(name, 0, "the segment does not continue the one before it");
+            throw corrupt(name, 0, "the segment does not continue the one before it");
         }
         return segment;
     }
@@ -193,7 +193,7 @@ final class LogRecovery {
         try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
             end = segment.base() + SegmentHeader.BYTES;
             while (true) {
-                Optional<RecordHeader> header = scan.headerAt(end).filter(sound -> sound.chain() == chain);
+                Optional<RecordHeader> header = scan.headerAt(end).filter(intact -> intact.chain() == chain);
                 if (header.isEmpty()) {
                     unreadableEnd = scan.isUnreadable(end, RecordHeader.BYTES);
                     return false;
@@ -221,7 +221,7 @@ final class LogRecovery {
         Optional<EntryRun> run = scan.runOf(header);
         run.ifPresent(whole -> {
             if (whole.firstIndex() > summary.last().index() + 1) {
-                throw damaged(scan.name(), scan.positionOf(end), "entries are missing before " + whole);
+                throw corrupt(scan.name(), scan.positionOf(end), "entries are missing before " + whole);
             }
             runs++;
             index.add(whole, end);
@@ -230,20 +230,20 @@ final class LogRecovery {
         return run.isPresent();
     }
 
-    private void searchBehindEnd(Consumer<RecordHeader> found) throws IOException {
+    private void searchTail(Consumer<RecordHeader> found) throws IOException {
         try (SegmentScan scan = SegmentScan.open(disk, active(), memory)) {
-            endOfRemains = scan.endOfRemains(end, found);
+            endOfTornTail = scan.endOfTornTail(end, found);
         }
     }
 
     private void search(SegmentHeader unused) throws IOException {
         try (SegmentScan scan = SegmentScan.open(disk, unused, memory)) {
-            scan.searchFrom(unused.base() + SegmentHeader.BYTES, this::observeBehind);
+            scan.searchFrom(unused.base() + SegmentHeader.BYTES, this::observeTorn);
         }
     }
 
-    private void observeBehind(RecordHeader header) {
-        runsBehind += header.kind() == RecordKind.RUN ? 1 : 0;
+    private void observeTorn(RecordHeader header) {
+        tornRuns += header.kind() == RecordKind.RUN ? 1 : 0;
         observe(header);
     }
 
@@ -258,10 +258,10 @@ final class LogRecovery {
     private void requireNothingLost(SegmentHeader active, List<SegmentHeader> unused) {
         String file = FileNames.segment(active.base());
         if (unreadableEnd) {
-            throw damaged(file, end - active.base(), "the log record is unreadable");
+            throw corrupt(file, end - active.base(), "the log record is unreadable");
         }
         if (synced > end) {
-            throw damaged(
+            throw corrupt(
                     file,
                     end - active.base(),
                     "the log ends here, but at least " + (synced - end) + " more bytes were durable");
@@ -269,11 +269,11 @@ final class LogRecovery {
         // A crash leaves at most one unused segment, because the next is created only when the previous one is
         // complete.
         if (unused.size() > 1) {
-            throw damaged(file, end - active.base(), "the log ends here, but later segments exist");
+            throw corrupt(file, end - active.base(), "the log ends here, but later segments exist");
         }
     }
 
-    private CorruptionException damaged(String file, long offset, String problem) {
+    private CorruptionException corrupt(String file, long offset, String problem) {
         return new CorruptionException(
                 disk.toString(), file, offset, summary.last().index() + 1, problem);
     }

@@ -67,13 +67,13 @@ final class LogSegments {
         reader.dropSegmentsBefore(base);
         List<SegmentHeader> old = segments.subList(0, kept);
         for (SegmentHeader segment : old) {
-            letGoOf(FileNames.segment(segment.base()));
+            remove(FileNames.segment(segment.base()));
         }
         old.clear();
     }
 
     /** Deletes or recycles a segment. The previous removal is made durable first, so that a crash leaves no gap. */
-    private void letGoOf(String segment) throws IOException {
+    private void remove(String segment) throws IOException {
         if (nameUnsynced) {
             disk.syncDirectory();
         }

@@ -77,31 +77,31 @@ final class LogWriter implements Closeable {
 
     /** Whether the reserve files exist or can be created. They let writes in flight finish on a full disk. */
     boolean hasRoom() throws IOException {
-        boolean room = makeReserves();
-        while (!room && spares.giveUp()) {
-            room = makeReserves();
+        boolean available = ensureReserves();
+        while (!available && spares.release()) {
+            available = ensureReserves();
         }
-        return room;
+        return available;
     }
 
-    private boolean makeReserves() throws IOException {
-        return forElections.make() && reserve.make();
+    private boolean ensureReserves() throws IOException {
+        return forElections.ensure() && reserve.ensure();
     }
 
     /** Releases some space for a snapshot, and returns whether there was any. Any thread may call it. */
     boolean lendSpace() throws IOException {
-        return spares.giveUp() || reserve.lend();
+        return spares.release() || reserve.lend();
     }
 
     /**
      * Appends a run. Disk space is allocated first, for the run and for a CONTINUED or CLOSED record after it.
      *
-     * @throws NoRoomException if the disk is full; the log is unchanged
+     * @throws DiskFullException if the disk is full; the log is unchanged
      */
     void append(EntryRun run, long hardStateVersion) throws IOException {
         try {
             allocate(run, hardStateVersion);
-        } catch (NoRoomException e) {
+        } catch (DiskFullException e) {
             if (!Preallocation.mayUseElectionReserve(run)) {
                 throw e;
             }
@@ -126,7 +126,7 @@ final class LogWriter implements Closeable {
         if (begun && position() + RecordHeader.recordBytes(run.sizeBytes()) > segmentBytes) {
             continueInNextSegment(last, hardStateVersion);
         }
-        makeRoom(RecordHeader.recordBytes(run.sizeBytes()));
+        ensureCapacity(RecordHeader.recordBytes(run.sizeBytes()));
     }
 
     /** Makes all records durable. */
@@ -143,13 +143,13 @@ final class LogWriter implements Closeable {
     /**
      * Durably appends the CLOSED record of a clean shutdown.
      *
-     * @throws NoRoomException if the disk is too full for it; all earlier records are durable
+     * @throws DiskFullException if the disk is too full for it; all earlier records are durable
      */
     void markClosed(long hardStateVersion) throws IOException {
-        spares.giveUpAll();
-        reserve.giveUp();
+        spares.releaseAll();
+        reserve.release();
         sync();
-        makeRoom(0);
+        ensureCapacity(0);
         stageHeader(mark(RecordKind.CLOSED, hardStateVersion));
         sync();
     }
@@ -157,7 +157,7 @@ final class LogWriter implements Closeable {
     /**
      * Durably drops all entries, so that the log begins after this position.
      *
-     * @throws NoRoomException if the disk is full; the log is unchanged
+     * @throws DiskFullException if the disk is full; the log is unchanged
      */
     void restartAfter(LogPosition position, long hardStateVersion) throws IOException {
         continueInNextSegment(position, hardStateVersion);
@@ -170,11 +170,11 @@ final class LogWriter implements Closeable {
      * is it written to. Recovery can therefore treat a CONTINUED record without its segment as corruption, and likewise
      * records in a segment that no such record leads to.
      *
-     * @throws NoRoomException if the disk is too full for the segment and the record; the log is unchanged
+     * @throws DiskFullException if the disk is too full for the segment and the record; the log is unchanged
      */
     private void continueInNextSegment(LogPosition before, long hardStateVersion) throws IOException {
         sync();
-        makeRoom(0); // a CLOSED record may have used the space kept for this one
+        ensureCapacity(0); // a CLOSED record may have used the space kept for this one
         RecordHeader mark = mark(RecordKind.CONTINUED, hardStateVersion);
         int nextChain = RecordHeader.chainValueOf(mark.encode(headerBytes, checksum));
         SegmentHeader header = new SegmentHeader(identity, end() + mark.recordBytes(), before, nextChain);
@@ -205,8 +205,8 @@ final class LogWriter implements Closeable {
                 return spares.moveTo(name)
                         ? NewFile.overwrite(disk, name, header.inReusedFile().encode(), segmentBytes)
                         : NewFile.prepare(disk, name, header.encode(), Preallocation.first(segmentBytes));
-            } catch (NoRoomException e) {
-                if (!giveUpRoom()) {
+            } catch (DiskFullException e) {
+                if (!releaseSpace()) {
                     throw e;
                 }
             }
@@ -214,7 +214,7 @@ final class LogWriter implements Closeable {
     }
 
     /** Grows the segment to fit a record of this size and one record without a body. */
-    private void makeRoom(long recordBytes) throws IOException {
+    private void ensureCapacity(long recordBytes) throws IOException {
         long needed = position() + recordBytes + RecordHeader.BYTES;
         while (needed > allocated) {
             long size = preallocation.grown(allocated, needed);
@@ -226,16 +226,16 @@ final class LogWriter implements Closeable {
                     throw e;
                 }
                 file.truncate(allocated); // release the partial allocation, which other files may need
-                if (!giveUpRoom()) {
-                    throw new NoRoomException(e);
+                if (!releaseSpace()) {
+                    throw new DiskFullException(e);
                 }
             }
         }
     }
 
     /** Releases a spare segment or, if none is left, the reserve. Returns whether there was either. */
-    private boolean giveUpRoom() throws IOException {
-        return spares.giveUp() || reserve.giveUp();
+    private boolean releaseSpace() throws IOException {
+        return spares.release() || reserve.release();
     }
 
     private RecordHeader mark(RecordKind kind, long hardStateVersion) {

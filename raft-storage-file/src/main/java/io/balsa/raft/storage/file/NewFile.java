@@ -14,7 +14,7 @@ final class NewFile {
     /**
      * Writes and syncs the file under its temporary name. The caller renames it with {@link #publish}.
      *
-     * @throws NoRoomException if the disk is full; the file is removed
+     * @throws DiskFullException if the disk is full; the file is removed
      */
     static DiskFile prepare(Disk disk, String name, ByteBuffer contents, long size) throws IOException {
         return prepare(disk, create(disk, name), name, contents, size);
@@ -22,7 +22,7 @@ final class NewFile {
 
     /** Like {@link #prepare}, for an existing temporary file. Its bytes beyond {@code contents} are kept. */
     static DiskFile overwrite(Disk disk, String name, ByteBuffer contents, long size) throws IOException {
-        return prepare(disk, disk.open(name + FileNames.NEW), name, contents, size);
+        return prepare(disk, disk.open(name + FileNames.TEMPORARY), name, contents, size);
     }
 
     private static DiskFile prepare(Disk disk, DiskFile file, String name, ByteBuffer contents, long size)
@@ -39,9 +39,9 @@ final class NewFile {
 
     private static DiskFile create(Disk disk, String name) throws IOException {
         try {
-            return disk.create(name + FileNames.NEW);
+            return disk.create(name + FileNames.TEMPORARY);
         } catch (IOException e) {
-            throw disk.isFull(e) ? new NoRoomException(e) : e;
+            throw disk.isFull(e) ? new DiskFullException(e) : e;
         }
     }
 
@@ -53,13 +53,13 @@ final class NewFile {
             if (!disk.isFull(e)) {
                 throw e;
             }
-            disk.delete(name + FileNames.NEW);
-            throw new NoRoomException(e);
+            disk.delete(name + FileNames.TEMPORARY);
+            throw new DiskFullException(e);
         }
     }
 
     /** Gives the file its final name, which is durable once the directory is synced. */
     static void publish(Disk disk, String name) throws IOException {
-        disk.rename(name + FileNames.NEW, name);
+        disk.rename(name + FileNames.TEMPORARY, name);
     }
 }

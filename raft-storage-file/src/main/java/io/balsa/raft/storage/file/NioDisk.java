@@ -159,7 +159,7 @@ public final class NioDisk implements Disk {
     /** Also true if less than one block is free, because error messages may be localised. */
     @Override
     public boolean isFull(IOException failure) {
-        return OutOfSpace.isSaidBy(failure) || usableBytes() < BLOCK_BYTES;
+        return OutOfSpace.isReportedBy(failure) || usableBytes() < BLOCK_BYTES;
     }
 
     private boolean isSameDevice(Path other) throws IOException {

@@ -191,7 +191,7 @@ public final class OfflineStore {
     private ForcedMembership force(Storage storage, IdentityFile found, Membership survivors) {
         NodeIdentity identity = found.identity();
         try (storage) {
-            StoredState state = storage.open(identity, found.founding());
+            StoredState state = storage.open(identity, found.initialMembership());
             requireWhole(state);
             return new ForcedMembership(
                     identity, membershipOf(state), survivors, appendForced(storage, state, survivors));
@@ -225,7 +225,7 @@ public final class OfflineStore {
                     + "; choose another survivor, or, if there is none,"
                     + (group.isPresent()
                             ? " export a snapshot and restore it as a new group"
-                            : " delete the file '" + FileNames.MENDING + "' there to accept the loss permanently"));
+                            : " delete the file '" + FileNames.REPAIR_MARKER + "' there to accept the loss permanently"));
         }
     }
 
@@ -252,6 +252,6 @@ public final class OfflineStore {
         if (!logged.isEmpty()) {
             return Membership.decode(logged.get(logged.size() - 1).data());
         }
-        return state.snapshot().map(SnapshotInfo::membership).orElse(state.founding());
+        return state.snapshot().map(SnapshotInfo::membership).orElse(state.initialMembership());
     }
 }

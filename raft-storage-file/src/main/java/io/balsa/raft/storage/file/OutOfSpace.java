@@ -13,11 +13,11 @@ final class OutOfSpace {
     private OutOfSpace() {}
 
     /** Whether this failure or one of its causes reports a full disk. */
-    static boolean isSaidBy(Throwable failure) {
+    static boolean isReportedBy(Throwable failure) {
         @Nullable Throwable reason = failure;
         while (reason != null) {
             String message = String.valueOf(reason.getMessage()).toLowerCase(Locale.ROOT);
-            if (reason instanceof NoRoomException || WORDS.stream().anyMatch(message::contains)) {
+            if (reason instanceof DiskFullException || WORDS.stream().anyMatch(message::contains)) {
                 return true;
             }
             reason = reason.getCause();

@@ -81,7 +81,7 @@ record RecordHeader(
                         in.getLong(at + 32),
                         in.getInt(at + 40),
                         in.getInt(at + 44)))
-                .filter(RecordHeader::isSensible);
+                .filter(RecordHeader::isConsistent);
     }
 
     /** Whether these bytes start like a header for this global offset, even a torn one. */
@@ -89,7 +89,7 @@ record RecordHeader(
         return in.limit() >= BYTES && in.getInt(0) == MAGIC && in.getLong(OFFSET_AT) == offset;
     }
 
-    private boolean isSensible() {
+    private boolean isConsistent() {
         return length >= 0 && (length > 0) == (kind == RecordKind.RUN) && synced >= 0 && synced <= offset;
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
  * @param segments the log's segments; the last is the active one
  * @param unused the empty segments that a crash left beyond the end
  * @param end the global offset at which the log ends
- * @param endOfRemains the global offset at which the torn tail ends
+ * @param endOfTornTail the global offset at which the torn tail ends
  * @param chain the chain value of the last record
  * @param synced the offset up to which the log is known to be durable; the rest may be only in the page cache
  * @param hardStateVersion the highest hard-state version in any record
@@ -23,7 +23,7 @@ record RecoveredLog(
         List<SegmentHeader> segments,
         List<SegmentHeader> unused,
         long end,
-        long endOfRemains,
+        long endOfTornTail,
         int chain,
         long synced,
         long hardStateVersion) {
@@ -32,10 +32,10 @@ record RecoveredLog(
      * The statistics of a replay.
      *
      * @param runs the number of runs replayed, including superseded ones
-     * @param runsBehind the number of intact run headers in the torn tail
+     * @param tornRuns the number of intact run headers in the torn tail
      * @param closed whether the last record marks a clean shutdown
      */
-    record Tally(long runs, int runsBehind, boolean closed) {}
+    record Tally(long runs, int tornRuns, boolean closed) {}
 
     SegmentHeader active() {
         return segments.get(segments.size() - 1);

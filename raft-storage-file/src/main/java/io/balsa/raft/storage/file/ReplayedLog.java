@@ -79,7 +79,7 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
     }
 
     /** Whether the latest readable membership has no other voter that could supply lost entries. */
-    boolean isAlone(WalSegments segments, IdentityFile owner, Optional<SnapshotInfo> snapshot) throws IOException {
+    boolean isSoleVoter(WalSegments segments, IdentityFile owner, Optional<SnapshotInfo> snapshot) throws IOException {
         return owner.isSoleVoter(memberships(segments, corrupt -> {}), snapshot);
     }
 }

@@ -39,7 +39,7 @@ final class Reserve {
      *
      * @return false if the disk is too full; the file keeps its former size
      */
-    synchronized boolean make() throws IOException {
+    synchronized boolean ensure() throws IOException {
         long before = held;
         if (before >= bytes) {
             return true;
@@ -58,7 +58,7 @@ final class Reserve {
     }
 
     /** Deletes the file, and returns whether it existed. */
-    synchronized boolean giveUp() throws IOException {
+    synchronized boolean release() throws IOException {
         return shrinkTo(0);
     }
 
@@ -71,7 +71,7 @@ final class Reserve {
      * Grows a segment to exactly this size, using the reserve's space. Only the missing amount is released at a time,
      * because another program may take any surplus.
      *
-     * @throws NoRoomException if the reserve is used up; the segment has its former size
+     * @throws DiskFullException if the reserve is used up; the segment has its former size
      */
     synchronized void grow(DiskFile segment, long size) throws IOException {
         long before = segment.size();
@@ -85,7 +85,7 @@ final class Reserve {
                 }
                 if (!shrinkTo(held - (size - before))) {
                     segment.truncate(before);
-                    throw new NoRoomException(e);
+                    throw new DiskFullException(e);
                 }
             }
         }

@@ -35,7 +35,7 @@ final class RunIndex {
      * @param length the size of the record's body in bytes
      * @param staged the run, if it is not written to the file yet
      */
-    record Piece(long from, long to, long offset, int length, Optional<EntryRun> staged) {}
+    record Range(long from, long to, long offset, int length, Optional<EntryRun> staged) {}
 
     /** The index of the last entry, or the base index if the log is empty. */
     synchronized long lastIndex() {
@@ -107,10 +107,10 @@ final class RunIndex {
     }
 
     /** Locates the entries {@code from} through {@code to}, and stops once their records reach {@code maxBytes}. */
-    synchronized List<Piece> find(long from, long to, int maxBytes) {
-        List<Piece> pieces = new ArrayList<>();
+    synchronized List<Range> find(long from, long to, int maxBytes) {
+        List<Range> ranges = new ArrayList<>();
         if (from < 1 || from > lastIndex) {
-            return pieces;
+            return ranges;
         }
         if (from < firstIndex()) {
             throw new StorageException("the log begins at entry " + firstIndex() + ", so entry " + from
@@ -120,14 +120,14 @@ final class RunIndex {
         int row = found >= 0 ? found : -found - 2;
         long bytes = 0;
         long next = from;
-        while (next <= Math.min(to, lastIndex) && (bytes < maxBytes || pieces.isEmpty())) {
+        while (next <= Math.min(to, lastIndex) && (bytes < maxBytes || ranges.isEmpty())) {
             long last = Math.min(to, row + 1 < rows ? firstIndexes[row + 1] - 1 : lastIndex);
-            pieces.add(new Piece(next, last, offsets[row], lengths[row], stagedAt(row)));
+            ranges.add(new Range(next, last, offsets[row], lengths[row], stagedAt(row)));
             bytes += lengths[row];
             next = last + 1;
             row++;
         }
-        return pieces;
+        return ranges;
     }
 
     private Optional<EntryRun> stagedAt(int row) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scrubber implements Closeable {
 
-    private static final int PIECE_BYTES = 256 * 1024;
+    private static final int STEP_BYTES = 256 * 1024;
     private static final long ROUND_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Disk disk;
@@ -41,7 +41,7 @@ final class Scrubber implements Closeable {
     private Optional<Found> found = Optional.empty();
 
     /** Corruption in a snapshot or, if that is empty, in a segment. */
-    private record Found(CorruptionException damage, long segment, Optional<LogPosition> snapshot) {}
+    private record Found(CorruptionException corruption, long segment, Optional<LogPosition> snapshot) {}
 
     Scrubber(Disk disk, NodeIdentity identity, StoredLog log, Snapshots snapshots, long bytesPerSecond) {
         this.disk = disk;
@@ -56,24 +56,24 @@ final class Scrubber implements Closeable {
         if (bytesPerSecond == 0) {
             return Scrub.NEVER;
         }
-        if (isStillThere()) {
-            return told();
+        if (hasFinding()) {
+            return report();
         }
         long read = segment == null && snapshot == null ? beginNext() : readSome();
         long pause = read == 0 ? ROUND_PAUSE_NANOS : TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
-        return isStillThere() ? told() : new Scrub(pause, Optional.empty());
+        return hasFinding() ? report() : new Scrub(pause, Optional.empty());
     }
 
-    private boolean isStillThere() {
-        found = found.filter(damaged ->
-                damaged.snapshot.isPresent() ? generation == snapshots.generation() : log.hasSegment(damaged.segment));
+    private boolean hasFinding() {
+        found = found.filter(current ->
+                current.snapshot.isPresent() ? generation == snapshots.generation() : log.hasSegment(current.segment));
         return found.isPresent();
     }
 
-    private Scrub told() {
-        Found damaged = found.orElseThrow();
-        long lastIndex = damaged.snapshot.isPresent() ? 0 : log.lastIndexOf(damaged.segment);
-        return new Scrub(ROUND_PAUSE_NANOS, Optional.of(new Scrub.Damage(damaged.damage.finding(), lastIndex)));
+    private Scrub report() {
+        Found current = found.orElseThrow();
+        long lastIndex = current.snapshot.isPresent() ? 0 : log.lastIndexOf(current.segment);
+        return new Scrub(ROUND_PAUSE_NANOS, Optional.of(new Scrub.Damage(current.corruption.finding(), lastIndex)));
     }
 
     /** Opens the next file. A round covers the segments in order, then the newest snapshot. */
@@ -98,7 +98,7 @@ final class Scrubber implements Closeable {
             SegmentHeader header =
                     SegmentHeader.read(disk, FileNames.segment(base)).orElse(null);
             if (header == null || !header.identity().equals(identity) || header.base() != base) {
-                damaged(FileNames.segment(base), 0, "the segment header is corrupt");
+                recordCorruption(FileNames.segment(base), 0, "the segment header is corrupt");
                 return SegmentHeader.BYTES;
             }
             segment = SegmentScan.open(disk, header, memory);
@@ -134,10 +134,10 @@ final class Scrubber implements Closeable {
     private long readSegment(SegmentScan scan) throws IOException {
         long from = next;
         try {
-            while (next - from < PIECE_BYTES) {
-                Optional<RecordHeader> header = scan.headerAt(next).filter(sound -> sound.chain() == chain);
+            while (next - from < STEP_BYTES) {
+                Optional<RecordHeader> header = scan.headerAt(next).filter(intact -> intact.chain() == chain);
                 if (header.isEmpty() || (header.get().kind() == RecordKind.RUN && !isWhole(scan, header.get()))) {
-                    damaged(scan.name(), scan.positionOf(next), "the log record is corrupt");
+                    recordCorruption(scan.name(), scan.positionOf(next), "the log record is corrupt");
                     endSegment();
                     break;
                 }
@@ -167,7 +167,7 @@ final class Scrubber implements Closeable {
         }
     }
 
-    private void damaged(String file, long offset, String problem) {
+    private void recordCorruption(String file, long offset, String problem) {
         if (log.hasSegment(base)) {
             log.onCorruptSegment(file);
             found = Optional.of(new Found(
@@ -189,7 +189,7 @@ final class Scrubber implements Closeable {
         LogPosition last = reader.info().last();
         int read = 0;
         try {
-            buffer = buffer.capacity() == 0 ? ByteBuffer.allocate(PIECE_BYTES) : buffer;
+            buffer = buffer.capacity() == 0 ? ByteBuffer.allocate(STEP_BYTES) : buffer;
             read = reader.read(position, buffer.clear());
             position += read;
         } catch (CorruptionException e) {

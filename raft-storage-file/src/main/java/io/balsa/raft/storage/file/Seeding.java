@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Creates a store, or a group's snapshot, from an exported snapshot. */
 final class Seeding {
 
-    private static final int PIECE_BYTES = 64 * 1024;
+    private static final int STEP_BYTES = 64 * 1024;
 
     private final Disk disk;
     private final NodeIdentity identity;
@@ -27,7 +27,7 @@ final class Seeding {
         this.disk = disk;
         this.identity = identity;
         this.snapshot = snapshot;
-        this.file = FileNames.snapshot(snapshot.last()) + FileNames.NEW;
+        this.file = FileNames.snapshot(snapshot.last()) + FileNames.TEMPORARY;
         this.pool = new FilePool(disk);
     }
 
@@ -36,14 +36,14 @@ final class Seeding {
         Closeable lock = StoreOpening.lock(disk);
         try {
             requireNoStore();
-            StoreOpening.deleteUnfinished(disk);
+            StoreOpening.deleteTemporaryFiles(disk);
             prepareSnapshot(contents);
             HardState hardState = new HardState(snapshot.last().term(), Optional.empty());
             IdentityFile owner = new IdentityFile(identity, snapshot.membership());
-            new Founding(disk)
-                    .found(
+            new StoreCreation(disk)
+                    .create(
                             pool.isUsed() ? owner.withFileSets() : owner,
-                            new Founding.Beginning(hardState, snapshot.last()),
+                            new StoreCreation.InitialState(hardState, snapshot.last()),
                             FileStorage.DEFAULT_SEGMENT_BYTES);
         } finally {
             lock.close();
@@ -67,20 +67,20 @@ final class Seeding {
     }
 
     private void prepareSnapshot(InputStream contents) throws IOException {
-        boolean whole = false;
+        boolean complete = false;
         String problem = "truncated or checksum mismatch";
         SnapshotHeader header = new SnapshotHeader(identity, snapshot);
         try (DraftWriter writer =
                 new IncomingSnapshot(disk, pool, file, header, SnapshotWriter.create(disk, file, header))) {
             copy(contents, writer);
-            whole = writer.isComplete();
-            if (whole) {
+            complete = writer.isComplete();
+            if (complete) {
                 writer.finish();
             }
         } catch (DamagedSnapshotException e) {
             problem = String.valueOf(e.getMessage());
         }
-        if (!whole) {
+        if (!complete) {
             disk.delete(file);
             pool.collect(disk.list(), 0);
             throw new DamagedSnapshotException(
@@ -90,15 +90,15 @@ final class Seeding {
 
     /** Reads no more than the announced size, because other data may follow in the stream. */
     private void copy(InputStream contents, DraftWriter writer) throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
+        byte[] buffer = new byte[STEP_BYTES];
         long read = 0;
         while (read < snapshot.sizeBytes() && read <= writer.position()) {
-            int length = contents.read(piece, 0, (int) Math.min(PIECE_BYTES, snapshot.sizeBytes() - read));
+            int length = contents.read(buffer, 0, (int) Math.min(STEP_BYTES, snapshot.sizeBytes() - read));
             if (length < 0) {
                 return;
             }
             int skipped = (int) Math.min(length, writer.position() - read); // the writer already has these bytes
-            writer.write(ByteBuffer.wrap(piece, skipped, length - skipped));
+            writer.write(ByteBuffer.wrap(buffer, skipped, length - skipped));
             read += length;
         }
     }

@@ -54,7 +54,7 @@ record SegmentHeader(NodeIdentity identity, long base, LogPosition before, int c
     /** Decodes a header; empty if it is corrupt or has another format. */
     static Optional<SegmentHeader> decode(ByteBuffer block) {
         if (block.limit() != BYTES
-                || !FileStamp.isSound(block, FileStamp.SEGMENT_MAGIC)
+                || !FileStamp.isIntact(block, FileStamp.SEGMENT_MAGIC)
                 || FileStamp.formatOf(block) != FileStamp.FORMAT) {
             return Optional.empty();
         }

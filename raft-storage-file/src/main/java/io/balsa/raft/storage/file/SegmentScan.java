@@ -12,7 +12,7 @@ final class SegmentScan implements Closeable {
 
     private static final int FIRST_WINDOW_BYTES = 16 * 1024;
     private static final int MAX_WINDOW_BYTES = 256 * 1024;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     private static final ByteBuffer ZEROS =
             ByteBuffer.allocate(FIRST_WINDOW_BYTES).asReadOnlyBuffer();
 
@@ -21,7 +21,7 @@ final class SegmentScan implements Closeable {
     private final long size;
     private final Memory memory;
     private final BadBlocks badBlocks = new BadBlocks();
-    private ByteBuffer window = NOTHING;
+    private ByteBuffer window = EMPTY;
     private long windowAt;
 
     /**
@@ -30,7 +30,7 @@ final class SegmentScan implements Closeable {
      */
     static final class Memory {
 
-        private ByteBuffer bytes = NOTHING;
+        private ByteBuffer bytes = EMPTY;
         private int windowBytes = FIRST_WINDOW_BYTES;
 
         private ByteBuffer take(long wanted, long available) {
@@ -99,7 +99,7 @@ final class SegmentScan implements Closeable {
      * carry other offsets and are never valid here. Its tail ends with the last record that has an intact header, or
      * with a torn header at {@code end}.
      */
-    long endOfRemains(long end, Consumer<RecordHeader> found) throws IOException {
+    long endOfTornTail(long end, Consumer<RecordHeader> found) throws IOException {
         boolean begun = RecordHeader.isBegun(bytes(positionOf(end), RecordHeader.BYTES), end);
         long[] last = {begun ? end + RecordHeader.BYTES : end};
         long endOfBytes = searchFrom(end, header -> {
@@ -128,13 +128,13 @@ final class SegmentScan implements Closeable {
         long at = positionOf(offset);
         while (at < size) {
             ByteBuffer bytes = bytes(at, FIRST_WINDOW_BYTES);
-            long behind = at + bytes.limit();
+            long windowEnd = at + bytes.limit();
             if (bytes.equals(ZEROS.slice(0, bytes.limit()))) {
-                at = behind; // the fast path: most of a new segment is zeros
+                at = windowEnd; // the fast path: most of a new segment is zeros
             } else {
-                endOfBytes = segment.base() + behind;
+                endOfBytes = segment.base() + windowEnd;
                 long next = at + search(bytes, at, found);
-                at = behind < size ? next : behind;
+                at = windowEnd < size ? next : windowEnd;
             }
         }
         return endOfBytes;

@@ -76,7 +76,7 @@ public final class SharedFileStorage implements HostStorage {
 
     @Override
     public Optional<Membership> initialMembership(int group) {
-        return opened().catalog.entry(group).replica().map(IdentityFile::founding);
+        return opened().catalog.entry(group).replica().map(IdentityFile::initialMembership);
     }
 
     @Override

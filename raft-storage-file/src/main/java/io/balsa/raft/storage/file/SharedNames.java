@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 final class SharedNames {
 
     static final List<String> CATALOGS = List.of("catalog-a", "catalog-b");
-    static final String SPARE = "wal-spare" + FileNames.NEW;
-    static final String COLLECTION_RESERVE = "wal-reserve" + FileNames.NEW;
+    static final String SPARE = "wal-spare" + FileNames.TEMPORARY;
+    static final String COLLECTION_RESERVE = "wal-reserve" + FileNames.TEMPORARY;
 
     private static final Pattern SEGMENT = Pattern.compile("wal-[0-7][0-9a-f]{7}\\.seg");
     private static final Pattern GROUP = Pattern.compile("(group-[0-9]+)(\\..*)?");
@@ -48,7 +48,7 @@ final class SharedNames {
         return CATALOGS.contains(name) || SEGMENT.matcher(name).matches();
     }
 
-    static boolean isUnfinished(String name) {
-        return name.equals(SPARE) || name.equals(COLLECTION_RESERVE) || FileNames.isUnfinished(name);
+    static boolean isTemporary(String name) {
+        return name.equals(SPARE) || name.equals(COLLECTION_RESERVE) || FileNames.isTemporary(name);
     }
 }

@@ -43,16 +43,16 @@ final class SharedOpening {
         directories = new GroupDirectories(disk, files, parts.latch());
     }
 
-    static SharedStore open(Disk disk, Settings settings, NodeIdentity asking) throws IOException {
-        return open(disk, settings, asking, FileNames.IDENTITY);
+    static SharedStore open(Disk disk, Settings settings, NodeIdentity requested) throws IOException {
+        return open(disk, settings, requested, FileNames.IDENTITY);
     }
 
     /** Like {@link #open}, but a store that this creates has its identity in {@link FileNames#RESTORING}. */
-    static SharedStore openToRestore(Disk disk, Settings settings, NodeIdentity asking) throws IOException {
-        return open(disk, settings, asking, FileNames.RESTORING);
+    static SharedStore openToRestore(Disk disk, Settings settings, NodeIdentity requested) throws IOException {
+        return open(disk, settings, requested, FileNames.RESTORING);
     }
 
-    private static SharedStore open(Disk disk, Settings settings, NodeIdentity asking, String newIdentityFile)
+    private static SharedStore open(Disk disk, Settings settings, NodeIdentity requested, String newIdentityFile)
             throws IOException {
         Deque<Closeable> open = new ArrayDeque<>();
         try {
@@ -62,11 +62,11 @@ final class SharedOpening {
             String identityFile = files.contains(FileNames.IDENTITY) ? FileNames.IDENTITY : newIdentityFile;
             if (!files.contains(identityFile)) {
                 create(
-                        new SharedParts(disk, asking, settings, new FailureLatch(disk), new FileWatch(disk)),
+                        new SharedParts(disk, requested, settings, new FailureLatch(disk), new FileWatch(disk)),
                         identityFile);
             }
             NodeIdentity host = readIdentity(disk, identityFile);
-            IdentityFile.requireOwner(disk, host, asking);
+            IdentityFile.requireOwner(disk, host, requested);
             SharedParts parts = new SharedParts(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
             parts.watch().watch(FileNames.LOCK);
             parts.watch().expectIdentityIn(identityFile);
@@ -87,7 +87,7 @@ final class SharedOpening {
     private static void create(SharedParts parts, String identityFile) throws IOException {
         Disk disk = parts.disk();
         List<String> files = disk.list();
-        List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.NEW)
+        List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.TEMPORARY)
                 ? files.stream().filter(SharedNames::isStored).toList()
                 : List.of();
         StoreOpening.requireIdentity(
@@ -96,7 +96,7 @@ final class SharedOpening {
             disk.delete(name);
         }
         disk.syncDirectory();
-        StoreOpening.deleteUnfinished(disk);
+        StoreOpening.deleteTemporaryFiles(disk);
         ByteBuffer identity =
                 FileStamp.begin(FileStamp.IDENTITY_MAGIC, FileStamp.BYTES, parts.host(), FileStamp.SHARED_FORMAT);
         NewFile.prepare(disk, FileNames.IDENTITY, FileStamp.seal(identity), 0).close();
@@ -105,7 +105,7 @@ final class SharedOpening {
         try (Catalog catalog = new Catalog(parts, CatalogImage.empty())) {
             catalog.rewrite();
         }
-        disk.rename(FileNames.IDENTITY + FileNames.NEW, identityFile);
+        disk.rename(FileNames.IDENTITY + FileNames.TEMPORARY, identityFile);
     }
 
     static NodeIdentity readIdentity(Disk disk) throws IOException {
@@ -115,7 +115,7 @@ final class SharedOpening {
     private static NodeIdentity readIdentity(Disk disk, String name) throws IOException {
         try (DiskFile file = disk.open(name)) {
             ByteBuffer block = file.readAll(ByteBuffer.allocate(FileStamp.BYTES + 1), 0);
-            if (FileStamp.isSound(block, FileStamp.IDENTITY_MAGIC)
+            if (FileStamp.isIntact(block, FileStamp.IDENTITY_MAGIC)
                     && FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT) {
                 return FileStamp.identityOf(block);
             }
@@ -133,7 +133,7 @@ final class SharedOpening {
         boolean abandoned = replay.unattributed().isPresent();
         disk.syncDirectory();
         for (String name : files) {
-            if (SharedNames.isUnfinished(name)) {
+            if (SharedNames.isTemporary(name)) {
                 disk.delete(name);
             }
         }
@@ -162,13 +162,13 @@ final class SharedOpening {
         boolean repairing = Stream.concat(Stream.of(found.last()), snapshot.map(SnapshotInfo::last).stream())
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
         boolean repairable =
-                parts.settings().repairFromPeers() && (repairing || !found.isAlone(segments, group.owner(), snapshot));
+                parts.settings().repairFromPeers() && (repairing || !found.isSoleVoter(segments, group.owner(), snapshot));
         if (replay.unattributed().isPresent()) {
             long term = Math.max(group.hardState().currentTerm(), found.last().term());
             if (term > 0 && !repairable) {
                 throw replay.unattributed().get();
             }
-            LogPosition promised = term == 0 ? LogPosition.ZERO : MendingFile.anythingOf(term);
+            LogPosition promised = term == 0 ? LogPosition.ZERO : RepairMarker.unknownEndIn(term);
             catalog.update(group.id(), entry -> entry.promising(promised).restartedAfter(LogPosition.ZERO));
             return new ReplayedLog(LogPosition.ZERO, List.of());
         }
@@ -252,7 +252,7 @@ final class SharedOpening {
         for (int number : SharedNames.segments(files).headSet(first)) {
             String name = SharedNames.segment(number);
             if (repairing) {
-                disk.rename(name, name + FileNames.DAMAGED);
+                disk.rename(name, name + FileNames.SET_ASIDE);
             } else {
                 disk.delete(name);
             }

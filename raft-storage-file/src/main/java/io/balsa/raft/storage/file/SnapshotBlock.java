@@ -39,7 +39,7 @@ final class SnapshotBlock {
     }
 
     /** Whether the buffer holds this block, intact and with this payload size. */
-    static boolean isSound(SnapshotHeader header, long number, ByteBuffer block, int payloadBytes) {
+    static boolean isIntact(SnapshotHeader header, long number, ByteBuffer block, int payloadBytes) {
         return block.limit() == HEAD_BYTES + payloadBytes && block.getInt(0) == checksumOf(header, number, block);
     }
 }

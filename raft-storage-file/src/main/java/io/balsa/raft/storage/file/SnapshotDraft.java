@@ -46,12 +46,12 @@ final class SnapshotDraft implements SnapshotSink {
             throw new IllegalStateException("nothing can follow the files of a snapshot");
         }
         if (received && writer.position() + bytes.remaining() > expected.sizeBytes()) {
-            throw damaged("more bytes arrived than announced");
+            throw corruptTransfer("more bytes arrived than announced");
         }
         try {
             writer.write(bytes);
         } catch (DamagedSnapshotException e) {
-            throw damaged(String.valueOf(e.getMessage()));
+            throw corruptTransfer(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw failed(e);
         }
@@ -77,7 +77,7 @@ final class SnapshotDraft implements SnapshotSink {
     public SnapshotInfo commit() {
         requireOpen();
         if (received && !writer.isComplete()) {
-            throw damaged("size or checksum mismatch");
+            throw corruptTransfer("size or checksum mismatch");
         }
         try {
             SnapshotInfo info = fileSet.isPresent() ? fileSet.get() : writer.finish();
@@ -97,15 +97,15 @@ final class SnapshotDraft implements SnapshotSink {
         snapshots.requireOpen();
     }
 
-    private DamagedSnapshotException damaged(String problem) {
-        DamagedSnapshotException damage = new DamagedSnapshotException(
+    private DamagedSnapshotException corruptTransfer(String problem) {
+        DamagedSnapshotException corruption = new DamagedSnapshotException(
                 "the " + expected + " was corrupted in transfer: " + problem + "; the leader must resend it");
-        discard(damage);
-        return damage;
+        discard(corruption);
+        return corruption;
     }
 
     private StorageException failed(IOException e) {
-        snapshots.makeRoomAfter(e);
+        snapshots.freeSpaceAfter(e);
         StorageException failure = new StorageException(
                 "the " + expected + " could not be written to " + file + ": " + FileStorage.reasonOf(e), e);
         discard(failure);

@@ -80,7 +80,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
     }
 
     private static Optional<SnapshotHeader> decode(ByteBuffer block) {
-        if (!FileStamp.isSound(block, FileStamp.SNAPSHOT_MAGIC) || !FileStamp.isSupported(block)) {
+        if (!FileStamp.isIntact(block, FileStamp.SNAPSHOT_MAGIC) || !FileStamp.isSupported(block)) {
             return Optional.empty();
         }
         try {

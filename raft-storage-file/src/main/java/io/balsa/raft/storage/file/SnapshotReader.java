@@ -38,7 +38,7 @@ final class SnapshotReader extends StoredSnapshot {
             checksum.update(payload(number));
         }
         if ((int) checksum.getValue() != info().checksum()) {
-            throw damaged(disk, name, 0, "snapshot checksum mismatch");
+            throw corrupt(disk, name, 0, "snapshot checksum mismatch");
         }
     }
 
@@ -53,8 +53,8 @@ final class SnapshotReader extends StoredSnapshot {
             held = NONE;
             long position = SnapshotBlock.positionOf(number, headerBytes);
             BadBlocks.read(file, block.clear().limit(SnapshotBlock.HEAD_BYTES + length), position);
-            if (!SnapshotBlock.isSound(header, number, block, length)) {
-                throw damaged(disk, name, position, "block " + number + " of the snapshot is corrupt");
+            if (!SnapshotBlock.isIntact(header, number, block, length)) {
+                throw corrupt(disk, name, position, "block " + number + " of the snapshot is corrupt");
             }
             held = number;
         }

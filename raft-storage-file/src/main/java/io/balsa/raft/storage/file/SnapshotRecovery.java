@@ -24,10 +24,10 @@ final class SnapshotRecovery {
     private final NodeIdentity identity;
     private final List<LogPosition> published = new ArrayList<>(); // newest first, without the corrupt ones
     private final List<LogPosition> parts = new ArrayList<>(); // newest first
-    private final List<CorruptionException> damaged = new ArrayList<>();
+    private final List<CorruptionException> corruption = new ArrayList<>();
     private Optional<SnapshotInfo> newest = Optional.empty();
     private Optional<LogPosition> part = Optional.empty();
-    private final List<String> damagedSnapshots = new ArrayList<>();
+    private final List<String> corruptFiles = new ArrayList<>();
     private boolean hasPooledFiles;
     private int deleted;
 
@@ -48,29 +48,29 @@ final class SnapshotRecovery {
      */
     void find(List<String> files, long resumeIndex) throws IOException {
         hasPooledFiles = files.stream().anyMatch(FileNames::isPooled);
-        boolean doubt = files.contains(FileNames.VERIFY) || files.contains(FileNames.MENDING);
+        boolean suspect = files.contains(FileNames.VERIFY) || files.contains(FileNames.REPAIR_MARKER);
         files.stream().filter(FileNames::isSnapshot).map(FileNames::lastOf).forEach(published::add);
         files.stream()
                 .filter(FileNames::isPart)
-                .map(name -> FileNames.lastOf(FileNames.without(FileNames.PART, name)))
+                .map(name -> FileNames.lastOf(FileNames.stripSuffix(FileNames.PART, name)))
                 .forEach(parts::add);
-        published.sort(Snapshots.BY_AGE.reversed());
-        parts.sort(Snapshots.BY_AGE.reversed());
-        while (newest.isEmpty() && damaged.size() < published.size()) {
-            String name = FileNames.snapshot(published.get(damaged.size()));
+        published.sort(Snapshots.OLDEST_FIRST.reversed());
+        parts.sort(Snapshots.OLDEST_FIRST.reversed());
+        while (newest.isEmpty() && corruption.size() < published.size()) {
+            String name = FileNames.snapshot(published.get(corruption.size()));
             try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, identity)) {
-                if (doubt || !damaged.isEmpty() || snapshot.info().index() > resumeIndex) {
+                if (suspect || !corruption.isEmpty() || snapshot.info().index() > resumeIndex) {
                     snapshot.verify();
                 } else {
                     snapshot.verifyPrefix(PREFIX_BYTES);
                 }
                 newest = Optional.of(snapshot.info());
             } catch (CorruptionException e) {
-                damaged.add(e);
-                damagedSnapshots.add(name);
+                corruption.add(e);
+                corruptFiles.add(name);
             }
         }
-        published.subList(0, damaged.size()).clear();
+        published.subList(0, corruption.size()).clear();
     }
 
     /**
@@ -79,39 +79,39 @@ final class SnapshotRecovery {
      * @throws CorruptionException if it does not, or if there is none
      */
     void requireCovered(RecoveredLog log) {
-        requireCovered(disk, log, newest, damaged);
+        requireCovered(disk, log, newest, corruption);
     }
 
     /**
      * Makes sure that a snapshot covers whatever the log does not begin with.
      *
      * @param newest the newest sound snapshot
-     * @param damaged what is wrong with those that are newer, newest first
+     * @param corruption what is wrong with those that are newer, newest first
      * @throws CorruptionException if none does
      */
     static void requireCovered(
-            Disk disk, RecoveredLog log, Optional<SnapshotInfo> newest, List<CorruptionException> damaged) {
+            Disk disk, RecoveredLog log, Optional<SnapshotInfo> newest, List<CorruptionException> corruption) {
         LogPosition base = log.summary().base();
         if (newest.map(SnapshotInfo::index).orElse(0L) >= base.index()) {
             return;
         }
         String problem = "the log begins after entry " + base.index() + ", and no intact snapshot covers that entry";
-        if (damaged.isEmpty()) {
+        if (corruption.isEmpty()) {
             String file = FileNames.segment(log.segments().get(0).base());
             throw new CorruptionException(disk.toString(), file, 0, base.index(), problem + ": a file is missing");
         }
-        CorruptionException first = damaged.get(0);
+        CorruptionException first = corruption.get(0);
         throw new CorruptionException(
                 disk.toString(), first.file(), first.offset(), base.index(), first.problem() + "; " + problem);
     }
 
     /** Deletes the snapshots that are corrupt or surplus, and the partial ones that cannot be resumed. */
-    void tidy(int kept) throws IOException {
+    void deleteObsolete(int kept) throws IOException {
         FilePool pool = new FilePool(disk);
-        for (CorruptionException damage : damaged) {
-            pool.setAside(damage.file(), damage.offset());
+        for (CorruptionException corrupt : corruption) {
+            pool.setAside(corrupt.file(), corrupt.offset());
         }
-        for (String name : damagedSnapshots) {
+        for (String name : corruptFiles) {
             delete(name);
         }
         while (published.size() > kept) {
@@ -119,7 +119,7 @@ final class SnapshotRecovery {
         }
         for (LogPosition last : parts) {
             String name = FileNames.snapshot(last) + FileNames.PART;
-            if (part.isEmpty() && isOfUse(last, name)) {
+            if (part.isEmpty() && isResumable(last, name)) {
                 part = Optional.of(last);
             } else {
                 delete(name);
@@ -131,7 +131,7 @@ final class SnapshotRecovery {
     }
 
     /** Whether a partial snapshot is newer than the newest complete one, and its header matches its name. */
-    private boolean isOfUse(LogPosition last, String name) throws IOException {
+    private boolean isResumable(LogPosition last, String name) throws IOException {
         if (last.index() <= newest.map(SnapshotInfo::index).orElse(0L)) {
             return false;
         }
@@ -150,7 +150,7 @@ final class SnapshotRecovery {
 
     /** The corruption of each snapshot newer than {@link #newest}. */
     List<CorruptionException> corruption() {
-        return List.copyOf(damaged);
+        return List.copyOf(corruption);
     }
 
     /** The newest intact snapshot. */
@@ -163,10 +163,10 @@ final class SnapshotRecovery {
         return List.copyOf(published);
     }
 
-    Recovery.Snapshots told(boolean logRestarted) {
+    Recovery.Snapshots report(boolean logRestarted) {
         return new Recovery.Snapshots(
                 newest.map(SnapshotInfo::last),
-                damaged.stream().map(CorruptionException::getMessage).toList(),
+                corruption.stream().map(CorruptionException::getMessage).toList(),
                 logRestarted,
                 part,
                 deleted);

@@ -65,7 +65,7 @@ final class SnapshotWriter implements DraftWriter {
         try {
             writer.writeHeader(writer.header);
             if (resumed) {
-                writer.takeWholeBlocks();
+                writer.keepCompleteBlocks();
             }
             begun = true;
             return writer;
@@ -84,11 +84,11 @@ final class SnapshotWriter implements DraftWriter {
      * Verifies and rewrites the complete blocks. After a failed sync they may exist only in the page cache, marked
      * clean, where no later sync would write them.
      */
-    private void takeWholeBlocks() throws IOException {
+    private void keepCompleteBlocks() throws IOException {
         boolean whole = true;
         while (whole && header.payloadBytes(blocks) == SnapshotBlock.PAYLOAD_BYTES) {
             ByteBuffer found = BadBlocks.read(file, ByteBuffer.allocate(SnapshotBlock.BYTES), position(blocks));
-            whole = SnapshotBlock.isSound(header, blocks, found, SnapshotBlock.PAYLOAD_BYTES);
+            whole = SnapshotBlock.isIntact(header, blocks, found, SnapshotBlock.PAYLOAD_BYTES);
             if (whole) {
                 checksum.update(found.duplicate().position(SnapshotBlock.HEAD_BYTES));
                 writeBlock(found);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Snapshots implements Closeable {
 
     /** Oldest first. */
-    static final Comparator<LogPosition> BY_AGE =
+    static final Comparator<LogPosition> OLDEST_FIRST =
             Comparator.comparingLong(LogPosition::index).thenComparingLong(LogPosition::term);
 
     /** The store that contains the snapshots. */
@@ -41,7 +41,7 @@ final class Snapshots implements Closeable {
     private final int kept;
     private final Owner owner;
     private final FilePool pool;
-    private final NavigableSet<LogPosition> published = new TreeSet<>(BY_AGE);
+    private final NavigableSet<LogPosition> published = new TreeSet<>(OLDEST_FIRST);
     private @Nullable SnapshotDraft draft;
     private boolean closed;
     private long generation;
@@ -90,7 +90,7 @@ final class Snapshots implements Closeable {
     /** Begins a local snapshot. First deletes an earlier draft that a failure left behind. */
     synchronized SnapshotSink begin(SnapshotInfo unfinished) throws IOException {
         requireNoDraft();
-        String file = FileNames.OWN_SNAPSHOT;
+        String file = FileNames.LOCAL_SNAPSHOT;
         if (list().contains(file)) {
             disk.delete(file);
         }
@@ -137,7 +137,7 @@ final class Snapshots implements Closeable {
         try {
             return SnapshotWriter.create(draftDisk, file, header);
         } catch (IOException e) {
-            makeRoomAfter(e);
+            freeSpaceAfter(e);
             throw e;
         }
     }
@@ -155,7 +155,7 @@ final class Snapshots implements Closeable {
     }
 
     /** Releases space for the next attempt, after a failure that cannot be retried, such as that of a sync. */
-    void makeRoomAfter(IOException failure) {
+    void freeSpaceAfter(IOException failure) {
         if (disk.isFull(failure)) {
             try {
                 owner.freeSpace();
@@ -243,7 +243,7 @@ final class Snapshots implements Closeable {
      * Whether no directory sync has failed. After a failure, a later sync may falsely succeed, so the log must not rely
      * on one.
      */
-    boolean isDirectorySound() {
+    boolean isDirectoryDurable() {
         return directoryFailure == null;
     }
 

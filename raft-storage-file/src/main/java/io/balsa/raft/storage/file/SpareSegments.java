@@ -11,7 +11,7 @@ import java.util.Deque;
 final class SpareSegments {
 
     /** One spare would do if a snapshot came once per segment; the second covers a late snapshot. */
-    private static final int MOST = 2;
+    private static final int MAX_SPARES = 2;
 
     /** Under its temporary name, this segment would look like part of an interrupted store creation. */
     private static final String NEVER_KEPT = FileNames.segment(0);
@@ -32,14 +32,14 @@ final class SpareSegments {
      * @return false, with nothing changed, if there are enough spares or the file is unsuitable
      */
     synchronized boolean keep(String segment) throws IOException {
-        if (spares.size() == MOST
+        if (spares.size() == MAX_SPARES
                 || segment.equals(NEVER_KEPT)
                 || FileNames.baseOf(segment) <= excludedThrough
                 || !Preallocation.isWhole(sizeOf(segment), segmentBytes)) {
             return false;
         }
-        disk.rename(segment, segment + FileNames.NEW);
-        spares.add(segment + FileNames.NEW);
+        disk.rename(segment, segment + FileNames.TEMPORARY);
+        spares.add(segment + FileNames.TEMPORARY);
         return true;
     }
 
@@ -65,13 +65,13 @@ final class SpareSegments {
         if (spare == null) {
             return false;
         }
-        disk.rename(spare, segment + FileNames.NEW);
+        disk.rename(spare, segment + FileNames.TEMPORARY);
         disk.syncDirectory();
         return true;
     }
 
     /** Deletes one spare, and returns whether there was one. */
-    synchronized boolean giveUp() throws IOException {
+    synchronized boolean release() throws IOException {
         String spare = spares.poll();
         if (spare == null) {
             return false;
@@ -80,9 +80,9 @@ final class SpareSegments {
         return true;
     }
 
-    synchronized void giveUpAll() throws IOException {
+    synchronized void releaseAll() throws IOException {
         while (!spares.isEmpty()) {
-            giveUp();
+            release();
         }
     }
 }

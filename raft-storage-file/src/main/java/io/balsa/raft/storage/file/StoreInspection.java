@@ -121,8 +121,8 @@ public final class StoreInspection implements AutoCloseable {
             }
             // A store without a lock file is a copy that no node has opened yet.
             lock = files.contains(FileNames.LOCK) ? named.lock(FileNames.LOCK) : Optional.of(() -> {});
-            List<String> nameless = Founding.nameless(files);
-            InspectedDisk inspected = new InspectedDisk(named, nameless);
+            List<String> unpublished = StoreCreation.unpublished(files);
+            InspectedDisk inspected = new InspectedDisk(named, unpublished);
             Optional<GroupExamination> group = id.isPresent()
                     ? Optional.of(new GroupExamination(inspected, id.getAsInt(), lock.isEmpty()))
                     : Optional.empty();
@@ -134,7 +134,7 @@ public final class StoreInspection implements AutoCloseable {
             throw new StorageException("cannot read a store in " + disk + ": " + FileStorage.reasonOf(e), e);
         } finally {
             if (!opened) {
-                lock.ifPresent(StoreInspection::giveBack);
+                lock.ifPresent(StoreInspection::release);
             }
         }
     }
@@ -154,7 +154,7 @@ public final class StoreInspection implements AutoCloseable {
 
     /** The membership that the cluster was bootstrapped with. */
     public Membership initialMembership() {
-        return identity.founding();
+        return identity.initialMembership();
     }
 
     /**
@@ -248,9 +248,9 @@ public final class StoreInspection implements AutoCloseable {
     }
 
     /** A running node may have compacted and reused a segment meanwhile, which is not corruption. */
-    private List<EntryRun> read(LogReader reader, List<RunIndex.Piece> pieces) throws IOException {
+    private List<EntryRun> read(LogReader reader, List<RunIndex.Range> ranges) throws IOException {
         try {
-            return reader.read(pieces);
+            return reader.read(ranges);
         } catch (CorruptionException e) {
             if (isInUse() && !disk.list().contains(e.file())) {
                 throw new IOException(e.file() + " was deleted during the read", e);
@@ -269,7 +269,7 @@ public final class StoreInspection implements AutoCloseable {
                 .stream()
                         .filter(FileNames::isSnapshot)
                         .map(FileNames::lastOf)
-                        .sorted(Snapshots.BY_AGE.reversed())
+                        .sorted(Snapshots.OLDEST_FIRST.reversed())
                         .toList());
     }
 
@@ -306,10 +306,10 @@ public final class StoreInspection implements AutoCloseable {
     /** Releases the lock, so that a node can use the store. */
     @Override
     public void close() {
-        lock.ifPresent(StoreInspection::giveBack);
+        lock.ifPresent(StoreInspection::release);
     }
 
-    private static void giveBack(Closeable lock) {
+    private static void release(Closeable lock) {
         try {
             lock.close();
         } catch (IOException e) {

@@ -53,17 +53,17 @@ final class StoreOpening {
     }
 
     /** The store's identity, whether this call created the store, and how many temporary files were deleted first. */
-    private record Found(IdentityFile identity, boolean founded, int deletedFiles) {}
+    private record Found(IdentityFile identity, boolean created, int deletedFiles) {}
 
     /** Locks and recovers the store on this disk, and creates it if there is none. */
-    static OpenStore open(Disk disk, Settings settings, Request request, NodeIdentity asking, Membership founding)
+    static OpenStore open(Disk disk, Settings settings, Request request, NodeIdentity requested, Membership initialMembership)
             throws IOException {
         StoreOpening opening = new StoreOpening(disk, settings, request);
         try {
             disk.createDirectory();
             opening.open.push(lock(disk));
             opening.watch.watch(FileNames.LOCK);
-            return opening.recover(opening.find(new IdentityFile(asking, founding)));
+            return opening.recover(opening.find(new IdentityFile(requested, initialMembership)));
         } catch (IOException | RuntimeException | Error e) {
             Closing.after(e, () -> Closing.all(opening.open));
             throw e;
@@ -77,18 +77,18 @@ final class StoreOpening {
                         + " is in use by another server; stop that one, or give this one a directory of its own"));
     }
 
-    private Found find(IdentityFile asking) throws IOException {
+    private Found find(IdentityFile requested) throws IOException {
         List<String> files = disk.list();
-        Founding store = new Founding(disk);
+        StoreCreation store = new StoreCreation(disk);
         if (files.contains(FileNames.IDENTITY)) {
             IdentityFile found = IdentityFile.read(disk);
-            found.requireOwner(disk, asking.identity());
+            found.requireOwner(disk, requested.identity());
             store.finish(files);
             return new Found(found, false, 0);
         }
         requireIdentity(disk, files);
-        int deletedFiles = deleteUnfinished(disk);
-        store.found(asking, Founding.Beginning.EMPTY, settings.segmentBytes());
+        int deletedFiles = deleteTemporaryFiles(disk);
+        store.create(requested, StoreCreation.InitialState.EMPTY, settings.segmentBytes());
         return new Found(IdentityFile.read(disk), true, deletedFiles);
     }
 
@@ -98,39 +98,39 @@ final class StoreOpening {
         HardStateFile hardState = openHardState(disk, identity, files);
         open.push(hardState);
         watch.watch(FileNames.HARD_STATE);
-        if (files.contains(FileNames.MENDING)) {
-            new Mending(disk, found.identity(), hardState).resumeDiscard();
+        if (files.contains(FileNames.REPAIR_MARKER)) {
+            new StoreRepair(disk, found.identity(), hardState).resumeDiscard();
         }
         Examined examined = discardIfAsked(found.identity(), hardState, examine(found.identity(), hardState));
         RecoveredLog log = examined.log;
         SnapshotRecovery snapshots = examined.snapshots;
         // Verification ends here. So far, only a creation, repair or discard has written to the disk.
-        int deletedFiles = found.deletedFiles() + deleteUnfinished(disk);
-        LogRepair repair = new LogRepair(disk, log);
-        repair.repair();
-        if (!found.founded()) {
+        int deletedFiles = found.deletedFiles() + deleteTemporaryFiles(disk);
+        TailCleanup tail = new TailCleanup(disk, log);
+        tail.run();
+        if (!found.created()) {
             hardState.repair();
         }
-        Mending mending = new Mending(disk, found.identity(), hardState);
-        mending.finishEarlier();
+        StoreRepair repair = new StoreRepair(disk, found.identity(), hardState);
+        repair.finishEarlier();
         StoredLog stored = StoredLog.open(disk, identity, settings.segmentBytes(), log, watch);
         open.push(stored);
         boolean restarted = finishInstalling(snapshots.newest(), hardState, log.summary(), stored);
-        snapshots.tidy(settings.snapshotsToKeep());
+        snapshots.deleteObsolete(settings.snapshotsToKeep());
         LogPosition last = log.summary().last();
-        LogPosition promised = mending.promised(last);
-        mending.tidy(last);
+        LogPosition promised = repair.promised(last);
+        repair.deleteObsolete(last);
         Recovery recovery = new Recovery(
-                found.founded(),
+                found.created(),
                 log.tally().closed(),
                 hardState.isSlotLost(),
                 log.segments().size(),
                 log.tally().runs(),
-                new Recovery.Tail(log.tally().runsBehind(), repair.cutBytes(), repair.rewrittenBytes()),
+                new Recovery.Tail(log.tally().tornRuns(), tail.cutBytes(), tail.rewrittenBytes()),
                 log.unused().size(),
                 deletedFiles,
-                snapshots.told(restarted),
-                examined.told(last, promised));
+                snapshots.report(restarted),
+                examined.report(last, promised));
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
         Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored);
         Snapshots kept = new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
@@ -142,18 +142,18 @@ final class StoreOpening {
     /**
      * The recovered log and snapshots.
      *
-     * @param damage the corruption that was removed from the log, if any
+     * @param corruption the corruption that was removed from the log, if any
      * @param setAside the files that hold the removed data
      */
     private record Examined(
-            RecoveredLog log, SnapshotRecovery snapshots, Optional<CorruptionException> damage, List<String> setAside) {
+            RecoveredLog log, SnapshotRecovery snapshots, Optional<CorruptionException> corruption, List<String> setAside) {
 
-        Optional<Recovery.Mending> told(LogPosition last, LogPosition promised) {
-            if (damage.isEmpty() && last.equals(promised)) {
+        Optional<Recovery.Mending> report(LogPosition last, LogPosition promised) {
+            if (corruption.isEmpty() && last.equals(promised)) {
                 return Optional.empty();
             }
             return Optional.of(
-                    new Recovery.Mending(last, promised, damage.map(CorruptionException::finding), setAside));
+                    new Recovery.Mending(last, promised, corruption.map(CorruptionException::finding), setAside));
         }
     }
 
@@ -170,16 +170,16 @@ final class StoreOpening {
             }
             snapshots.requireCovered(log);
             return new Examined(log, snapshots, Optional.empty(), List.of());
-        } catch (CorruptionException damage) {
+        } catch (CorruptionException corruption) {
             if (!settings.repairFromPeers()) {
-                throw damage;
+                throw corruption;
             }
             if (request.resumeIndex > 0) {
                 snapshots = findSnapshots(identity.identity(), files, 0);
             }
-            Mending mending = new Mending(disk, identity, hardState);
-            List<String> setAside = mending.mend(damage, recovery.remains(files), snapshots.newest());
-            return reexamine(identity.identity(), hardState, Optional.of(damage), setAside);
+            StoreRepair repair = new StoreRepair(disk, identity, hardState);
+            List<String> setAside = repair.removeCorruption(corruption, recovery.remains(files), snapshots.newest());
+            return reexamine(identity.identity(), hardState, Optional.of(corruption), setAside);
         }
     }
 
@@ -199,19 +199,19 @@ final class StoreOpening {
         }
         hardState.repair();
         adoptTerm(newest.get().last(), hardState, hardState.logSynced());
-        List<String> setAside = new Mending(disk, identity, hardState).discard(found.log.summary(), newest.get());
-        return setAside.isEmpty() ? found : reexamine(identity.identity(), hardState, found.damage, setAside);
+        List<String> setAside = new StoreRepair(disk, identity, hardState).discard(found.log.summary(), newest.get());
+        return setAside.isEmpty() ? found : reexamine(identity.identity(), hardState, found.corruption, setAside);
     }
 
     /** Recovers the store again after a repair or discard. It must now pass the checks of an intact store. */
     private Examined reexamine(
-            NodeIdentity identity, HardStateFile hardState, Optional<CorruptionException> damage, List<String> setAside)
+            NodeIdentity identity, HardStateFile hardState, Optional<CorruptionException> corruption, List<String> setAside)
             throws IOException {
         List<String> files = disk.list();
         SnapshotRecovery snapshots = findSnapshots(identity, files, 0);
         RecoveredLog log = new LogRecovery(disk, identity, hardState.logSynced()).recover(files);
         snapshots.requireCovered(log);
-        return new Examined(log, snapshots, damage, setAside);
+        return new Examined(log, snapshots, corruption, setAside);
     }
 
     /** Throws if the directory has store files but no identity. */
@@ -279,7 +279,7 @@ final class StoreOpening {
             LogPosition promised) {
         return new StoredState(
                 identity.identity(),
-                identity.founding(),
+                identity.initialMembership(),
                 hardState,
                 log.base(),
                 log.last(),
@@ -290,10 +290,10 @@ final class StoreOpening {
     }
 
     /** Deletes the temporary files that a crash left behind, and returns their number. */
-    static int deleteUnfinished(Disk disk) throws IOException {
+    static int deleteTemporaryFiles(Disk disk) throws IOException {
         int deleted = 0;
         for (String name : disk.list()) {
-            if (FileNames.isUnfinished(name)) {
+            if (FileNames.isTemporary(name)) {
                 disk.delete(name);
                 deleted++;
             }

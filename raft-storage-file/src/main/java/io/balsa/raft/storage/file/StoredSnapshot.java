@@ -27,18 +27,18 @@ abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotR
         DiskFile file = disk.open(name);
         try {
             SnapshotHeader header = SnapshotHeader.read(file)
-                    .orElseThrow(() -> damaged(disk, name, 0, "the snapshot header is corrupt"));
+                    .orElseThrow(() -> corrupt(disk, name, 0, "the snapshot header is corrupt"));
             if (!header.identity().equals(identity)) {
-                throw damaged(disk, name, 0, "the snapshot belongs to another store, " + header.identity());
+                throw corrupt(disk, name, 0, "the snapshot belongs to another store, " + header.identity());
             }
             if (!FileNames.snapshot(header.info().last()).equals(name)) {
-                throw damaged(disk, name, 0, "the snapshot header does not match the file name");
+                throw corrupt(disk, name, 0, "the snapshot header does not match the file name");
             }
             if (!header.isFileSet()) {
                 return new SnapshotReader(disk, name, file, header);
             }
             FileManifest manifest = ManifestFile.read(file, header)
-                    .orElseThrow(() -> damaged(disk, name, header.bytes(), "the snapshot's manifest is corrupt"));
+                    .orElseThrow(() -> corrupt(disk, name, header.bytes(), "the snapshot's manifest is corrupt"));
             file.close();
             return FileSetReader.openFiles(disk, header.info(), manifest);
         } catch (IOException | RuntimeException | Error e) {
@@ -47,7 +47,7 @@ abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotR
         }
     }
 
-    static CorruptionException damaged(Disk disk, String name, long offset, String problem) {
+    static CorruptionException corrupt(Disk disk, String name, long offset, String problem) {
         return CorruptionException.ofSnapshot(disk.toString(), name, offset, problem);
     }
 

@@ -47,12 +47,12 @@ final class WalSpace {
     }
 
     void probe() throws IOException {
-        full = lentToCollector || !(makeReserves() || (releaseSpare() && makeReserves()));
+        full = lentToCollector || !(ensureReserves() || (releaseSpare() && ensureReserves()));
         probed = true;
     }
 
-    private boolean makeReserves() throws IOException {
-        return forElections.make() && (!segments.hasSealed() || forCopies.make()) && forWrites.make();
+    private boolean ensureReserves() throws IOException {
+        return forElections.ensure() && (!segments.hasSealed() || forCopies.ensure()) && forWrites.ensure();
     }
 
     /** Runs an allocation for a record of this kind, releasing held space until it succeeds. */
@@ -61,7 +61,7 @@ final class WalSpace {
             try {
                 allocation.run();
                 return;
-            } catch (NoRoomException e) {
+            } catch (DiskFullException e) {
                 if (!release(kind)) {
                     throw e;
                 }
@@ -75,10 +75,10 @@ final class WalSpace {
         }
         full = true;
         probed = false;
-        if (forWrites.giveUp()) {
+        if (forWrites.release()) {
             return true;
         }
-        lentToCollector = kind == WalLabel.MOVED && forCopies.giveUp();
+        lentToCollector = kind == WalLabel.MOVED && forCopies.release();
         return lentToCollector;
     }
 
@@ -93,9 +93,9 @@ final class WalSpace {
         forElections.grow(segment, size);
     }
 
-    void requireNotLent() throws NoRoomException {
+    void requireNotLent() throws DiskFullException {
         if (lentToCollector) {
-            throw new NoRoomException(new IOException("garbage collection needs the remaining space"));
+            throw new DiskFullException(new IOException("garbage collection needs the remaining space"));
         }
     }
 
@@ -145,7 +145,7 @@ final class WalSpace {
 
     void releaseAll() throws IOException {
         releaseSpare();
-        forWrites.giveUp();
-        forCopies.giveUp();
+        forWrites.release();
+        forCopies.release();
     }
 }

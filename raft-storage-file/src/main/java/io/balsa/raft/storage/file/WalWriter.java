@@ -110,8 +110,8 @@ final class WalWriter implements Closeable {
 
     private void allocate(WalLabel label, Optional<EntryRun> run, int length) throws IOException {
         try {
-            makeRoom(label.kind(), length);
-        } catch (NoRoomException e) {
+            ensureCapacity(label.kind(), length);
+        } catch (DiskFullException e) {
             if (label.kind() != WalLabel.RUN
                     || run.filter(Preallocation::mayUseElectionReserve).isEmpty()) {
                 throw e;
@@ -121,7 +121,7 @@ final class WalWriter implements Closeable {
         }
     }
 
-    private void makeRoom(int kind, int length) throws IOException {
+    private void ensureCapacity(int kind, int length) throws IOException {
         if (kind == WalLabel.RUN) {
             space.requireNotLent();
         }
@@ -154,7 +154,7 @@ final class WalWriter implements Closeable {
                 throw e;
             }
             file.truncate(allocated);
-            throw new NoRoomException(e);
+            throw new DiskFullException(e);
         }
     }
 

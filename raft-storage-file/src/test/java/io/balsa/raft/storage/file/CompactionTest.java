@@ -35,7 +35,7 @@ class CompactionTest {
     }
 
     private static void take(FileStorage storage, LogPosition last) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
             sink.write(contents(last, 100));
             sink.commit();
         }

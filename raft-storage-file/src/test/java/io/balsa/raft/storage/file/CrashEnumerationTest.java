@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.chance;
+import static io.balsa.raft.storage.file.Samples.seededRandom;
 import static io.balsa.raft.storage.file.Samples.contentsOf;
 import static io.balsa.raft.storage.file.Samples.entries;
 import static io.balsa.raft.storage.file.Samples.open;
@@ -45,15 +45,15 @@ class CrashEnumerationTest {
                 crashPoints, Crash.values().length, recoveries);
     }
 
-    private interface Story {
-        void tell(Workload workload);
+    private interface Script {
+        void run(Workload workload);
     }
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data and invents none, and the recovered state is durable")
     void everyOperationOfTheScript(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::script, mode, this::recoverAndGoOn);
+        int crashes = enumerate(FaultyDisk::new, Workload::script, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(80);
     }
@@ -63,7 +63,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("is survived while snapshots are taken, received and installed, and the log is compacted")
     void everyOperationWithSnapshots(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::snapshots, mode, this::recoverAndGoOn);
+        int crashes = enumerate(FaultyDisk::new, Workload::snapshots, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(150);
     }
@@ -73,7 +73,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("is survived while segment files are reused")
     void everyOperationWithReusedSegments(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::reusing, mode, this::recoverAndGoOn);
+        int crashes = enumerate(FaultyDisk::new, Workload::reusing, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(100);
     }
@@ -105,7 +105,7 @@ class CrashEnumerationTest {
     @DisplayName("is survived in random scripts")
     void everyOperationOfRandomScripts(long seed) {
         for (Crash mode : Crash.values()) {
-            enumerate(FaultyDisk::new, workload -> workload.random(new Random(seed)), mode, this::recoverAndGoOn);
+            enumerate(FaultyDisk::new, workload -> workload.random(new Random(seed)), mode, this::recoverAndAppend);
         }
     }
 
@@ -115,7 +115,7 @@ class CrashEnumerationTest {
     @DisplayName("is survived in random scripts with snapshots")
     void everyOperationOfRandomSnapshots(long seed) {
         for (Crash mode : Crash.values()) {
-            enumerate(FaultyDisk::new, workload -> workload.randomSnapshots(chance(seed)), mode, this::recoverAndGoOn);
+            enumerate(FaultyDisk::new, workload -> workload.randomSnapshots(seededRandom(seed)), mode, this::recoverAndAppend);
         }
     }
 
@@ -123,7 +123,7 @@ class CrashEnumerationTest {
     @DisplayName("exposes a disk that ignores file syncs")
     void noticesADiskThatIgnoresForce() {
         assertThatThrownBy(() -> enumerate(
-                        () -> new FaultyDisk().ignoringForce(), Workload::script, Crash.LOSE_ALL, this::recoverAndGoOn))
+                        () -> new FaultyDisk().ignoringForce(), Workload::script, Crash.LOSE_ALL, this::recoverAndAppend))
                 .isNotInstanceOf(PowerCut.class);
     }
 
@@ -134,16 +134,16 @@ class CrashEnumerationTest {
                         () -> new FaultyDisk().ignoringDirectorySync(),
                         Workload::script,
                         Crash.LOSE_ALL,
-                        this::recoverAndGoOn))
+                        this::recoverAndAppend))
                 .isNotInstanceOf(PowerCut.class);
     }
 
     @Test
     @DisplayName("replaced by an I/O error stops the storage and loses no synced data")
     void everyOperationFails() {
-        FaultyDisk sound = new FaultyDisk();
-        new Workload(sound).script();
-        int operations = sound.trace().size();
+        FaultyDisk intact = new FaultyDisk();
+        new Workload(intact).script();
+        int operations = intact.trace().size();
         for (int operation = 0; operation < operations; operation++) {
             FaultyDisk disk = new FaultyDisk().failAt(operation);
             Workload workload = new Workload(disk);
@@ -153,19 +153,19 @@ class CrashEnumerationTest {
                     .isInstanceOf(StorageException.class);
 
             int count = disk.trace().size();
-            assertThatThrownBy(workload::goOn).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(workload::retrySync).isInstanceOf(RuntimeException.class);
             assertThat(disk.trace()).as("nothing is retried").hasSize(count);
-            recoverAndGoOn(workload, disk.crash(Crash.PROCESS_ONLY, new Random(0)));
+            recoverAndAppend(workload, disk.crash(Crash.PROCESS_ONLY, new Random(0)));
         }
     }
 
     @Test
     @DisplayName("replaced by an I/O error loses no synced data or committed snapshot")
     void everyOperationWithSnapshotsFails() {
-        FaultyDisk sound = new FaultyDisk();
-        new Workload(sound).snapshots();
+        FaultyDisk intact = new FaultyDisk();
+        new Workload(intact).snapshots();
         int failures = 0;
-        for (int operation = 0; operation < sound.trace().size(); operation++) {
+        for (int operation = 0; operation < intact.trace().size(); operation++) {
             FaultyDisk disk = new FaultyDisk().failAt(operation);
             Workload workload = new Workload(disk);
             try {
@@ -173,26 +173,26 @@ class CrashEnumerationTest {
             } catch (StorageException e) {
                 failures++;
             }
-            recoverAndGoOn(workload, disk.crash(Crash.PROCESS_ONLY, new Random(0)));
-            recoverAndGoOn(workload, disk.crash(Crash.LOSE_ALL, new Random(0)));
+            recoverAndAppend(workload, disk.crash(Crash.PROCESS_ONLY, new Random(0)));
+            recoverAndAppend(workload, disk.crash(Crash.LOSE_ALL, new Random(0)));
         }
         assertThat(failures)
                 .as("only the deletion of surplus files may fail silently")
-                .isGreaterThan(sound.trace().size() - 10);
+                .isGreaterThan(intact.trace().size() - 10);
     }
 
     /** Cuts the power at every operation of the script, and passes each resulting disk to {@code check}. */
     private static int enumerate(
-            Supplier<FaultyDisk> disks, Story story, Crash mode, BiConsumer<Workload, FaultyDisk> check) {
+            Supplier<FaultyDisk> disks, Script script, Crash mode, BiConsumer<Workload, FaultyDisk> check) {
         int operation = 0;
         boolean cut = true;
         while (cut) {
             FaultyDisk disk = disks.get().cutPowerAt(operation);
             Workload workload = new Workload(disk);
-            cut = isCut(() -> story.tell(workload));
+            cut = isCut(() -> script.run(workload));
             for (int draw = 0; draw < DRAWS; draw++) {
                 try {
-                    check.accept(workload, disk.crash(mode, chance(operation * 31L + draw)));
+                    check.accept(workload, disk.crash(mode, seededRandom(operation * 31L + draw)));
                 } catch (RuntimeException | AssertionError e) {
                     List<String> trace = disk.trace();
                     throw new AssertionError(
@@ -207,16 +207,16 @@ class CrashEnumerationTest {
         return operation - 1;
     }
 
-    private static boolean isCut(Runnable story) {
+    private static boolean isCut(Runnable script) {
         try {
-            story.run();
+            script.run();
             return false;
         } catch (PowerCut e) {
             return true;
         }
     }
 
-    private void recoverAndGoOn(Workload workload, FaultyDisk crashed) {
+    private void recoverAndAppend(Workload workload, FaultyDisk crashed) {
         recoveries += 4;
         Contents found = contentsOf(crashed);
         assertThat(workload.permits(found))

@@ -139,7 +139,7 @@ class DirectoryOwnershipTest {
         for (int index = 1; index <= 6; index++) {
             storage.append(Samples.runOfSize(index, 1, 3000));
             storage.sync();
-            try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(index, 1), 0, Samples.FOUNDING)) {
+            try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(index, 1), 0, Samples.INITIAL_MEMBERSHIP)) {
                 storage.compact(sink.commit().index());
             }
             storage.checkIntact();

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.FOUNDING;
+import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.Samples.IDENTITY;
 import static io.balsa.raft.storage.file.Samples.open;
 import static io.balsa.raft.storage.file.Samples.run;
@@ -52,7 +52,7 @@ class DirectoryTest {
     private void expectRefusal(NodeIdentity identity, String sentence) throws IOException {
         Map<String, ByteBuffer> before = files();
 
-        assertThatThrownBy(() -> FileStorage.open(directory).open(identity, FOUNDING))
+        assertThatThrownBy(() -> FileStorage.open(directory).open(identity, INITIAL_MEMBERSHIP))
                 .isInstanceOf(StorageException.class)
                 .hasMessage(sentence);
 

@@ -206,7 +206,7 @@ class FileSetNodeTest {
                 FileStorage storage = FileStorage.open(root.resolve("1"))) {
             file.setLength(FileSetReceiver.MAX_SKIP_BYTES + (1 << 20));
             Samples.open(storage);
-            SnapshotSink local = storage.beginSnapshot(new LogPosition(1, 1), 0, Samples.FOUNDING);
+            SnapshotSink local = storage.beginSnapshot(new LogPosition(1, 1), 0, Samples.INITIAL_MEMBERSHIP);
             local.writeFiles(List.of(SnapshotFile.immutable(large)), () -> {});
             ByteBuffer manifest = FileManifest.of(
                             List.of(SnapshotFile.copied(large).scan(block -> {})))

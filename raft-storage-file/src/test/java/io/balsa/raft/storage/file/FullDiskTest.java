@@ -115,7 +115,7 @@ class FullDiskTest {
     }
 
     /** Fills a segment, then reopens the storage, so that the CLOSED record takes the segment's last bytes. */
-    private void fillSegmentToTheBrim() throws IOException {
+    private void fillSegmentExactly() throws IOException {
         int rest = SEGMENT - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one more record
         int header = runOfSize(1, 1, 0).sizeBytes();
         storage.append(runOfSize(1, 1, rest - header));
@@ -127,7 +127,7 @@ class FullDiskTest {
     @Test
     @DisplayName("stays usable after reopening with a segment that has no space for another record")
     void reopensWithAFullSegment() throws IOException {
-        fillSegmentToTheBrim();
+        fillSegmentExactly();
         SnapshotInfo snapshot = announced(new LogPosition(99, 1), 100);
         try (SnapshotSink sink = storage.receiveSnapshot(snapshot)) {
             sink.write(contents(snapshot.last(), 100));
@@ -151,7 +151,7 @@ class FullDiskTest {
     @Test
     @DisplayName("reports that it cannot record a clean close, and loses nothing")
     void reportsAFailedClose() throws IOException {
-        fillSegmentToTheBrim();
+        fillSegmentExactly();
         storage.writeHardState(voted(5, 1));
         disk.leave(0);
         assertThatThrownBy(() -> storage.close())
@@ -186,7 +186,7 @@ class FullDiskTest {
         assertThat(storage.hasRoom()).isTrue();
         disk.leave(100);
         fill(1);
-        assertThat(files.list()).noneMatch(name -> name.endsWith(FileNames.NEW));
+        assertThat(files.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
 
         disk.clear();
         assertThat(storage.hasRoom()).isTrue();
@@ -200,7 +200,7 @@ class FullDiskTest {
     @DisplayName("deletes the reserve that a crash left behind")
     void deletesTheReserveAfterACrash() throws IOException {
         assertThat(storage.hasRoom()).isTrue();
-        FaultyDisk crashed = files.crash(FaultyDisk.Crash.KEEP_ALL, Samples.chance(1));
+        FaultyDisk crashed = files.crash(FaultyDisk.Crash.KEEP_ALL, Samples.seededRandom(1));
         assertThat(crashed.list()).contains(FileNames.RESERVE);
 
         FileStorage next = FileStorage.builder(crashed).segmentBytes(SEGMENT).build();
@@ -215,7 +215,7 @@ class FullDiskTest {
         disk.leave(0);
         long last = fill(1);
         LogPosition position = new LogPosition(last, 1);
-        Membership membership = Samples.FOUNDING;
+        Membership membership = Samples.INITIAL_MEMBERSHIP;
         assertThatThrownBy(() -> {
                     try (SnapshotSink sink = storage.beginSnapshot(position, 0, membership)) {
                         sink.write(contents(position, 200_000));

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.FOUNDING;
+import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.Samples.IDENTITY;
 import static io.balsa.raft.storage.file.Samples.entries;
 import static io.balsa.raft.storage.file.Samples.open;
@@ -57,7 +57,7 @@ class GoldenFormatTest {
         storage.append(run(3, 2, "replaced"));
         storage.append(EntryRun.of(4, 2, EntryKind.NO_OP, List.of(new byte[3400])));
         storage.sync();
-        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(3, 2), 0, FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(3, 2), 0, INITIAL_MEMBERSHIP)) {
             sink.write(ByteBuffer.wrap("the state as of then".getBytes(StandardCharsets.UTF_8)));
             sink.commit();
         }
@@ -102,11 +102,11 @@ class GoldenFormatTest {
         files().forEach(file -> disk.replace(file, bytesOf(golden(file))));
         FileStorage storage = FileStorage.on(disk);
 
-        StoredState state = storage.open(IDENTITY, FOUNDING);
+        StoredState state = storage.open(IDENTITY, INITIAL_MEMBERSHIP);
 
         assertThat(state.hardState()).isEqualTo(voted(2, 3));
         assertThat(state.last()).isEqualTo(new LogPosition(4, 2));
-        assertThat(state.snapshot()).hasValue(new SnapshotInfo(new LogPosition(3, 2), 0, FOUNDING, 20, CHECKSUM));
+        assertThat(state.snapshot()).hasValue(new SnapshotInfo(new LogPosition(3, 2), 0, INITIAL_MEMBERSHIP, 20, CHECKSUM));
         try (SnapshotSource source = storage.openSnapshot(new LogPosition(3, 2)).orElseThrow()) {
             ByteBuffer read = ByteBuffer.allocate(20);
             source.read(0, read);
@@ -119,13 +119,13 @@ class GoldenFormatTest {
     @Test
     @DisplayName("of an interrupted discard is written and read unchanged")
     void discardMarker() throws IOException {
-        MendingFile marker = new MendingFile(new LogPosition(4, 2), MendingFile.Phase.DISCARDING);
+        RepairMarker marker = new RepairMarker(new LogPosition(4, 2), RepairMarker.Phase.DISCARDING);
         FaultyDisk disk = new FaultyDisk();
 
         marker.write(disk, IDENTITY);
 
-        assertGolden("mending-discard", disk.bytes(FileNames.MENDING));
-        assertThat(MendingFile.read(disk, IDENTITY, 2)).hasValue(marker);
+        assertGolden("mending-discard", disk.bytes(FileNames.REPAIR_MARKER));
+        assertThat(RepairMarker.read(disk, IDENTITY, 2)).hasValue(marker);
     }
 
     @Test
@@ -136,7 +136,7 @@ class GoldenFormatTest {
         FaultyDisk written = sample();
         FileStorage storage = FileStorage.on(written);
         open(storage);
-        SnapshotSink sink = storage.beginSnapshot(new LogPosition(3, 2), 0, FOUNDING);
+        SnapshotSink sink = storage.beginSnapshot(new LogPosition(3, 2), 0, INITIAL_MEMBERSHIP);
         sink.writeFiles(
                 List.of(
                         SnapshotFile.copied("1.sst", () -> new ByteArrayInputStream(content)),

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.FOUNDING;
+import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.Samples.IDENTITY;
 import static io.balsa.raft.storage.file.Samples.announced;
 import static io.balsa.raft.storage.file.Samples.contents;
@@ -71,7 +71,7 @@ class OfflineStoreTest {
         StoredState state = open(storage);
 
         assertThat(state.identity()).isEqualTo(IDENTITY);
-        assertThat(state.founding()).isEqualTo(FOUNDING);
+        assertThat(state.founding()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(state.hardState()).isEqualTo(new HardState(4, Optional.empty()));
         assertThat(state.base()).isEqualTo(LAST);
         assertThat(state.last()).isEqualTo(LAST);
@@ -125,7 +125,7 @@ class OfflineStoreTest {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
             cut = isCut(() -> OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported()));
             for (int draw = 0; draw < 10; draw++) {
-                FaultyDisk crashed = disk.crash(mode, Samples.chance(operation * 31L + draw));
+                FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation * 31L + draw));
                 boolean isStore = crashed.list().contains(FileNames.IDENTITY);
                 if (!isStore) {
                     OfflineStore.on(crashed).seed(IDENTITY, EXPORTED, exported());
@@ -133,7 +133,7 @@ class OfflineStoreTest {
                 whole += isStore ? 1 : 0;
                 none += isStore ? 0 : 1;
                 assertThat(contentsOf(crashed).state().snapshot()).hasValue(EXPORTED);
-                assertThat(contentsOf(crashed.crash(Crash.LOSE_ALL, Samples.chance(0)))
+                assertThat(contentsOf(crashed.crash(Crash.LOSE_ALL, Samples.seededRandom(0)))
                                 .state()
                                 .hardState()
                                 .currentTerm())
@@ -163,7 +163,7 @@ class OfflineStoreTest {
 
         ForcedMembership done = OfflineStore.on(disk).forceMembership(ALONE);
 
-        assertThat(done).isEqualTo(new ForcedMembership(IDENTITY, FOUNDING, ALONE, new LogPosition(3, 3)));
+        assertThat(done).isEqualTo(new ForcedMembership(IDENTITY, INITIAL_MEMBERSHIP, ALONE, new LogPosition(3, 3)));
         Contents found = contentsOf(disk);
         assertThat(found.state().hardState()).isEqualTo(new HardState(3, Optional.empty()));
         assertThat(found.state().last()).isEqualTo(new LogPosition(3, 3));
@@ -187,7 +187,7 @@ class OfflineStoreTest {
 
         ForcedMembership done = OfflineStore.on(disk).forceMembership(ALONE);
 
-        assertThat(done.before()).isEqualTo(FOUNDING);
+        assertThat(done.before()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(done.entry()).as("a term after that of the log").isEqualTo(new LogPosition(73, 10));
     }
 
@@ -197,7 +197,7 @@ class OfflineStoreTest {
         FaultyDisk disk = survivor();
         Membership others = Membership.ofVoters(List.of(Member.of(2, "b")));
         Membership joint =
-                new Membership(FOUNDING.members(), FOUNDING.voters(), FOUNDING.voters(), FOUNDING.learners());
+                new Membership(INITIAL_MEMBERSHIP.members(), INITIAL_MEMBERSHIP.voters(), INITIAL_MEMBERSHIP.voters(), INITIAL_MEMBERSHIP.learners());
 
         for (Membership wrong : List.of(others, joint)) {
             assertThatIllegalArgumentException()
@@ -232,10 +232,10 @@ class OfflineStoreTest {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk =
-                    survivor().crash(Crash.KEEP_ALL, Samples.chance(0)).cutPowerAt(operation);
+                    survivor().crash(Crash.KEEP_ALL, Samples.seededRandom(0)).cutPowerAt(operation);
             cut = isCut(() -> OfflineStore.on(disk).forceMembership(ALONE));
             for (int draw = 0; draw < 10; draw++) {
-                Contents found = contentsOf(disk.crash(mode, Samples.chance(operation * 31L + draw)));
+                Contents found = contentsOf(disk.crash(mode, Samples.seededRandom(operation * 31L + draw)));
                 boolean forced = found.state().last().index() == 3;
                 assertThat(found.state().last()).isEqualTo(forced ? new LogPosition(3, 3) : new LogPosition(2, 1));
                 assertThat(forced || cut)

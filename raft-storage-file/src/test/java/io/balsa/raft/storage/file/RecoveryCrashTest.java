@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.chance;
+import static io.balsa.raft.storage.file.Samples.seededRandom;
 import static io.balsa.raft.storage.file.Samples.contentsOf;
 import static io.balsa.raft.storage.file.Samples.open;
 import static io.balsa.raft.storage.file.Samples.voted;
@@ -56,17 +56,17 @@ class RecoveryCrashTest {
         everyOperationOfTheRecovery(mode, Workload::reusing);
     }
 
-    private static void everyOperationOfTheRecovery(Crash mode, Consumer<Workload> story) {
+    private static void everyOperationOfTheRecovery(Crash mode, Consumer<Workload> script) {
         int before = crashes;
         int cutsBefore = cutsOfRecoveries;
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
             Workload workload = new Workload(disk);
-            cut = isCut(() -> story.accept(workload));
+            cut = isCut(() -> script.accept(workload));
             crashes++;
             String what = mode + " at operation " + operation;
-            cutRecoveryEverywhere(workload, disk.crash(mode, chance(operation)), mode, what);
+            cutRecoveryEverywhere(workload, disk.crash(mode, seededRandom(operation)), mode, what);
         }
         assertThat(crashes - before).as("operations of the story").isGreaterThan(80);
         assertThat(cutsOfRecoveries - cutsBefore).as("cuts of recoveries").isGreaterThan(200 * Crash.values().length);
@@ -83,7 +83,7 @@ class RecoveryCrashTest {
         FaultyDisk recovering = killedAt("force hard-state", voting, Samples::contentsOf);
 
         assertThat(contentsOf(recovering).state().hardState()).isEqualTo(voted(1, 1));
-        assertThat(contentsOf(recovering.crash(Crash.LOSE_ALL, chance(0)))
+        assertThat(contentsOf(recovering.crash(Crash.LOSE_ALL, seededRandom(0)))
                         .state()
                         .hardState())
                 .isEqualTo(voted(1, 1));
@@ -92,11 +92,11 @@ class RecoveryCrashTest {
     @Test
     @DisplayName("never leaves the files of a new store without their identity")
     void creationByTwoKilledProcesses() {
-        FaultyDisk founding = killedAt("rename identity.new", new FaultyDisk(), Samples::contentsOf);
-        FaultyDisk recovering = killedAt("rename log-0000000000000000.seg.new", founding, Samples::contentsOf);
+        FaultyDisk creating = killedAt("rename identity.new", new FaultyDisk(), Samples::contentsOf);
+        FaultyDisk recovering = killedAt("rename log-0000000000000000.seg.new", creating, Samples::contentsOf);
 
         for (int seed = 0; seed < 50; seed++) {
-            Contents found = contentsOf(recovering.crash(Crash.KEEP_RANDOM, chance(seed)));
+            Contents found = contentsOf(recovering.crash(Crash.KEEP_RANDOM, seededRandom(seed)));
 
             assertThat(found.entries()).isEmpty();
         }
@@ -107,13 +107,13 @@ class RecoveryCrashTest {
         FaultyDisk disk;
         int number = 0;
         do {
-            FaultyDisk next = start.crash(Crash.PROCESS_ONLY, chance(0)).cutPowerAt(number);
+            FaultyDisk next = start.crash(Crash.PROCESS_ONLY, seededRandom(0)).cutPowerAt(number);
             assertThat(isCut(() -> process.accept(next)))
                     .as("%s of %s", operation, next.trace())
                     .isTrue();
             disk = next;
         } while (!disk.trace().get(number++).equals(operation));
-        return disk.crash(Crash.PROCESS_ONLY, chance(0));
+        return disk.crash(Crash.PROCESS_ONLY, seededRandom(0));
     }
 
     private static void cutRecoveryEverywhere(Workload workload, FaultyDisk crashed, Crash mode, String what) {
@@ -125,7 +125,7 @@ class RecoveryCrashTest {
             for (Crash next : Crash.values()) {
                 cutsOfRecoveries += cut ? 1 : 0;
                 String then = what + ", then " + next + " at operation " + operation + " of the recovery";
-                Contents found = recover(workload, again.crash(next, chance(operation)), then);
+                Contents found = recover(workload, again.crash(next, seededRandom(operation)), then);
                 // After a process crash, unsynced data was still visible, so the second crash may lose it.
                 if (mode != Crash.PROCESS_ONLY) {
                     assertThat(found).as(then).isEqualTo(undisturbed);
@@ -147,9 +147,9 @@ class RecoveryCrashTest {
         return found;
     }
 
-    private static boolean isCut(Runnable story) {
+    private static boolean isCut(Runnable script) {
         try {
-            story.run();
+            script.run();
             return false;
         } catch (PowerCut e) {
             return true;

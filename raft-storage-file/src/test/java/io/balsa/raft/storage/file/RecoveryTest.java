@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.chance;
+import static io.balsa.raft.storage.file.Samples.seededRandom;
 import static io.balsa.raft.storage.file.Samples.open;
 import static io.balsa.raft.storage.file.Samples.run;
 import static io.balsa.raft.storage.file.Samples.runOfSize;
@@ -27,7 +27,7 @@ class RecoveryTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
 
-    private static Recovery founded() {
+    private static Recovery created() {
         return new Recovery(true, false, false, 1, 0, new Tail(0, 0, 0), 0, 0, Snapshots.NONE, Optional.empty());
     }
 
@@ -77,9 +77,9 @@ class RecoveryTest {
 
         open(storage);
 
-        assertThat(storage.recovery()).hasValue(founded());
+        assertThat(storage.recovery()).hasValue(created());
         storage.close();
-        assertThat(storage.recovery()).hasValue(founded());
+        assertThat(storage.recovery()).hasValue(created());
     }
 
     @Test
@@ -152,7 +152,7 @@ class RecoveryTest {
     }
 
     private static void take(FileStorage storage, LogPosition last) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
             sink.commit();
         }
     }
@@ -169,13 +169,13 @@ class RecoveryTest {
         storage.close();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 100);
 
-        Snapshots told = recoveryOf(disk).snapshots();
+        Snapshots report = recoveryOf(disk).snapshots();
 
-        assertThat(told.newest()).hasValue(new LogPosition(2, 1));
-        assertThat(told.damaged()).singleElement().asString().contains("the snapshot header is corrupt");
-        assertThat(told.logRestarted()).isFalse();
-        assertThat(told.part()).hasValue(new LogPosition(9, 1));
-        assertThat(told.deleted()).isEqualTo(1);
+        assertThat(report.newest()).hasValue(new LogPosition(2, 1));
+        assertThat(report.damaged()).singleElement().asString().contains("the snapshot header is corrupt");
+        assertThat(report.logRestarted()).isFalse();
+        assertThat(report.part()).hasValue(new LogPosition(9, 1));
+        assertThat(report.deleted()).isEqualTo(1);
         assertThat(recoveryOf(disk).snapshots())
                 .as("the next time")
                 .isEqualTo(new Snapshots(
@@ -229,13 +229,13 @@ class RecoveryTest {
                         "part kept");
     }
 
-    private static void noteCrashes(Map<String, Integer> seen, Crash mode, Consumer<Workload> story) {
+    private static void noteCrashes(Map<String, Integer> seen, Crash mode, Consumer<Workload> script) {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
-            cut = isCut(() -> story.accept(new Workload(disk)));
+            cut = isCut(() -> script.accept(new Workload(disk)));
             for (int draw = 0; draw < 4; draw++) {
-                note(seen, recoveryOf(disk.crash(mode, chance(operation * 31L + draw))));
+                note(seen, recoveryOf(disk.crash(mode, seededRandom(operation * 31L + draw))));
             }
         }
     }
@@ -264,9 +264,9 @@ class RecoveryTest {
         }
     }
 
-    private static boolean isCut(Runnable story) {
+    private static boolean isCut(Runnable script) {
         try {
-            story.run();
+            script.run();
             return false;
         } catch (PowerCut e) {
             return true;

@@ -51,7 +51,7 @@ class ReusedSegmentsTest {
 
     private void take(int bytes) {
         LogPosition covered = new LogPosition(last, 1);
-        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, Samples.FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, Samples.INITIAL_MEMBERSHIP)) {
             sink.write(contents(covered, bytes));
             sink.commit();
         }
@@ -68,7 +68,7 @@ class ReusedSegmentsTest {
 
     private List<String> spares() {
         return files.list().stream()
-                .filter(name -> name.endsWith(".seg" + FileNames.NEW))
+                .filter(name -> name.endsWith(".seg" + FileNames.TEMPORARY))
                 .toList();
     }
 
@@ -115,7 +115,7 @@ class ReusedSegmentsTest {
         assertThat(files.trace())
                 .filteredOn(name -> name.startsWith("create log-"))
                 .hasSize(3);
-        assertThat(files.list()).noneMatch(name -> name.endsWith(FileNames.NEW));
+        assertThat(files.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
     }
 
     @Test
@@ -243,7 +243,7 @@ class ReusedSegmentsTest {
         FileStorage next = started(crashed);
 
         assertThat(spares()).isEmpty();
-        assertThat(crashed.list()).noneMatch(name -> name.endsWith(FileNames.NEW));
+        assertThat(crashed.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
         assertThat(next.recovery().orElseThrow().deletedFiles()).isPositive();
         assertThat(started(disk).recovery().orElseThrow().deletedFiles()).isZero();
     }

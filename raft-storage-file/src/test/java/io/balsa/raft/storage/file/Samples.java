@@ -29,7 +29,7 @@ final class Samples {
 
     static final NodeIdentity IDENTITY = new NodeIdentity("orders", NodeId.of(1), 0x5ca1ab1e0ddba115L);
 
-    static final Membership FOUNDING = Membership.ofVoters(List.of(
+    static final Membership INITIAL_MEMBERSHIP = Membership.ofVoters(List.of(
             new Member(NodeId.of(1), "http://10.0.0.1:7001"),
             new Member(NodeId.of(2), "http://10.0.0.2:7001"),
             new Member(NodeId.of(3), "http://10.0.0.3:7001")));
@@ -37,7 +37,7 @@ final class Samples {
     private Samples() {}
 
     /** A generator with a mixed seed, because {@link Random}s with adjacent seeds begin with similar values. */
-    static Random chance(long seed) {
+    static Random seededRandom(long seed) {
         return new Random(new SplittableRandom(seed).nextLong());
     }
 
@@ -62,7 +62,7 @@ final class Samples {
     }
 
     static EntryRun membership(long index, long term) {
-        return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(FOUNDING.encode()));
+        return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(INITIAL_MEMBERSHIP.encode()));
     }
 
     /** A membership whose encoding spans several sectors. */
@@ -73,7 +73,7 @@ final class Samples {
     }
 
     static StoredState open(Storage storage) {
-        return storage.open(IDENTITY, FOUNDING);
+        return storage.open(IDENTITY, INITIAL_MEMBERSHIP);
     }
 
     /** All entries of an open storage. */
@@ -104,7 +104,7 @@ final class Samples {
     static SnapshotInfo announced(LogPosition last, int bytes) {
         CRC32C checksum = new CRC32C();
         checksum.update(contents(last, bytes));
-        return new SnapshotInfo(last, 0, FOUNDING, bytes, (int) checksum.getValue());
+        return new SnapshotInfo(last, 0, INITIAL_MEMBERSHIP, bytes, (int) checksum.getValue());
     }
 
     /** A store's recovered state and all its entries. */

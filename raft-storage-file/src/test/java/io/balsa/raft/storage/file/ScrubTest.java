@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.FOUNDING;
+import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.Samples.contents;
 import static io.balsa.raft.storage.file.Samples.open;
 import static io.balsa.raft.storage.file.Samples.run;
@@ -59,7 +59,7 @@ class ScrubTest {
     }
 
     private void take() {
-        try (SnapshotSink sink = storage.beginSnapshot(COVERED, 0, FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(COVERED, 0, INITIAL_MEMBERSHIP)) {
             sink.write(contents(COVERED, 100_000));
             sink.commit();
         }
@@ -136,7 +136,7 @@ class ScrubTest {
         assertThat(damage.finding()).contains(FileNames.snapshot(COVERED)).contains("block 1");
         assertThat(damage.lastIndex()).isZero();
         LogPosition newer = new LogPosition(5, 1);
-        try (SnapshotSink sink = storage.beginSnapshot(newer, 0, FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(newer, 0, INITIAL_MEMBERSHIP)) {
             sink.write(contents(newer, 10));
             sink.commit();
         }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("A running node whose store becomes corrupt")
 class ScrubbedNodeTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -61,7 +61,7 @@ class ScrubbedNodeTest {
         }
     }
 
-    private RaftNode node(LocalNetwork network, Counter counter, boolean mends) {
+    private RaftNode node(LocalNetwork network, Counter counter, boolean repairs) {
         return RaftNode.builder()
                 .cluster("orders")
                 .id(1)
@@ -69,7 +69,7 @@ class ScrubbedNodeTest {
                 .stateMachine(counter)
                 .storage(FileStorage.builder(new NioDisk(directory))
                         .segmentBytes(4096)
-                        .repairFromPeers(mends)
+                        .repairFromPeers(repairs)
                         .build())
                 .transport(network.transport())
                 .config(RaftConfig.builder()
@@ -124,10 +124,10 @@ class ScrubbedNodeTest {
             }
             assertThat(segments()).hasSizeGreaterThan(5);
             assertThat(files(FileNames::isSnapshot)).isEmpty();
-            Path damaged = segments().get(2);
-            flip(damaged, 700);
+            Path corrupt = segments().get(2);
+            flip(corrupt, 700);
 
-            await().atMost(PATIENCE).until(() -> !segments().contains(damaged));
+            await().atMost(TIMEOUT).until(() -> !segments().contains(corrupt));
 
             assertThat(files(FileNames::isSnapshot)).hasSize(1);
             assertThat(node.propose(new byte[1]).join().result())
@@ -152,15 +152,15 @@ class ScrubbedNodeTest {
                 RaftNode node = node(network, counter, false)) {
             node.start();
             node.awaitLeader().join();
-            await().atMost(PATIENCE).until(() -> node.status().membershipIndex() > 0); // the node's last own entry
+            await().atMost(TIMEOUT).until(() -> node.status().membershipIndex() > 0); // the node's last own entry
             node.propose(new byte[10]).join();
             node.snapshots().trigger().join();
-            Path damaged = files(FileNames::isSnapshot).get(0);
-            Object corruptFile = fileKey(damaged);
-            flip(damaged, Files.size(damaged) - 1);
+            Path corrupt = files(FileNames::isSnapshot).get(0);
+            Object corruptFile = fileKey(corrupt);
+            flip(corrupt, Files.size(corrupt) - 1);
 
-            await().atMost(PATIENCE)
-                    .until(() -> !fileKey(damaged).equals(corruptFile)
+            await().atMost(TIMEOUT)
+                    .until(() -> !fileKey(corrupt).equals(corruptFile)
                             && node.health().problems().isEmpty());
         }
         Counter restored = new Counter();

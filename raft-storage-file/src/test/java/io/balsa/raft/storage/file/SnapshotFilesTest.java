@@ -37,7 +37,7 @@ class SnapshotFilesTest {
     }
 
     private static void take(FileStorage storage, long index, int bytes) {
-        try (SnapshotSink sink = storage.beginSnapshot(at(index), 0, Samples.FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(at(index), 0, Samples.INITIAL_MEMBERSHIP)) {
             sink.write(contents(at(index), bytes));
             sink.commit();
         }
@@ -75,10 +75,10 @@ class SnapshotFilesTest {
     void syncPeriodically() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        ByteBuffer piece = ByteBuffer.allocate(1024 * 1024);
-        try (SnapshotSink sink = storage.beginSnapshot(at(3), 0, Samples.FOUNDING)) {
+        ByteBuffer chunk = ByteBuffer.allocate(1024 * 1024);
+        try (SnapshotSink sink = storage.beginSnapshot(at(3), 0, Samples.INITIAL_MEMBERSHIP)) {
             for (int i = 0; i < 20; i++) {
-                sink.write(piece.clear());
+                sink.write(chunk.clear());
             }
             sink.commit();
         }
@@ -100,7 +100,7 @@ class SnapshotFilesTest {
         assertThat(snapshotsOn(disk)).hasSize(count).last().isEqualTo(FileNames.snapshot(at(20)));
         storage.close();
 
-        FileStorage.builder(disk).snapshotsToKeep(1).build().open(Samples.IDENTITY, Samples.FOUNDING);
+        FileStorage.builder(disk).snapshotsToKeep(1).build().open(Samples.IDENTITY, Samples.INITIAL_MEMBERSHIP);
 
         assertThat(snapshotsOn(disk)).containsExactly(FileNames.snapshot(at(20)));
     }
@@ -194,7 +194,7 @@ class SnapshotFilesTest {
             sink.commit();
         }
 
-        assertThat(Samples.contentsOf(disk.crash(Crash.LOSE_ALL, Samples.chance(0)))
+        assertThat(Samples.contentsOf(disk.crash(Crash.LOSE_ALL, Samples.seededRandom(0)))
                         .state()
                         .snapshot())
                 .hasValue(announced);
@@ -236,7 +236,7 @@ class SnapshotFilesTest {
     void closedMeanwhile() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        SnapshotSink sink = storage.beginSnapshot(at(3), 0, Samples.FOUNDING);
+        SnapshotSink sink = storage.beginSnapshot(at(3), 0, Samples.INITIAL_MEMBERSHIP);
         storage.close();
         int operations = disk.trace().size();
 

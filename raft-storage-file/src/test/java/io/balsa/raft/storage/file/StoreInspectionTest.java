@@ -1,6 +1,6 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.FOUNDING;
+import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.Samples.IDENTITY;
 import static io.balsa.raft.storage.file.Samples.announced;
 import static io.balsa.raft.storage.file.Samples.contents;
@@ -100,7 +100,7 @@ class StoreInspectionTest {
 
         assertThat(report.isSound()).isTrue();
         assertThat(report.identity()).isEqualTo(IDENTITY);
-        assertThat(report.membership()).isEqualTo(FOUNDING);
+        assertThat(report.membership()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(report.hardState()).hasValue(expected.state().hardState());
         assertThat(report.log().base()).isEqualTo(expected.state().base());
         assertThat(report.log().last()).isEqualTo(expected.state().last());
@@ -152,22 +152,22 @@ class StoreInspectionTest {
     @Test
     @DisplayName("agrees with startup about flipped bytes and truncated files")
     void agreesWithStartup() {
-        FaultyDisk sound = closedStore();
-        int damaged = 0;
-        for (String file : sound.list()) {
-            for (int position = 0; position < sound.bytes(file).length; position += 7) {
-                FaultyDisk flipped = sound.copy();
+        FaultyDisk intact = closedStore();
+        int corrupt = 0;
+        for (String file : intact.list()) {
+            for (int position = 0; position < intact.bytes(file).length; position += 7) {
+                FaultyDisk flipped = intact.copy();
                 flip(flipped, file, position);
-                damaged += expectVerdictOfAStart(flipped, file + " byte " + position);
-                FaultyDisk cut = sound.copy();
+                corrupt += expectSameResultAsStartup(flipped, file + " byte " + position);
+                FaultyDisk cut = intact.copy();
                 cut.replace(file, Arrays.copyOf(cut.bytes(file), position));
-                damaged += expectVerdictOfAStart(cut, file + " cut to " + position);
+                corrupt += expectSameResultAsStartup(cut, file + " cut to " + position);
             }
         }
-        assertThat(damaged).isGreaterThan(500);
+        assertThat(corrupt).isGreaterThan(500);
     }
 
-    private static int expectVerdictOfAStart(FaultyDisk disk, String what) {
+    private static int expectSameResultAsStartup(FaultyDisk disk, String what) {
         String found = "";
         try {
             StoreReport report = verify(disk);
@@ -283,7 +283,7 @@ class StoreInspectionTest {
             StoreReport report = store.overview(StoreInspection.Progress.NONE);
 
             assertThat(List.of(store.initialMembership(), store.founding(), report.initialMembership()))
-                    .containsOnly(FOUNDING);
+                    .containsOnly(INITIAL_MEMBERSHIP);
         }
     }
 

@@ -31,7 +31,7 @@ final class Workload {
     static final SnapshotInfo INTERRUPTED = announced(new LogPosition(30, 3), LARGE_SNAPSHOT_BYTES);
 
     private final Disk disk;
-    private final Promises promises = new Promises();
+    private final StoreModel model = new StoreModel();
     private FileStorage storage;
     private long committed; // no entry up to this index is ever replaced
 
@@ -100,7 +100,7 @@ final class Workload {
         vote(voted(2, 1));
         append(run(6, 2, "replaces what is in the first"));
         sync();
-        storage.beginSnapshot(promises.positionAt(6), 4, Samples.FOUNDING).close();
+        storage.beginSnapshot(model.positionAt(6), 4, Samples.INITIAL_MEMBERSHIP).close();
         append(runOfSize(7, 2, 3800));
         append(run(8, 2, "not synced yet"));
         take(8, 0);
@@ -168,7 +168,7 @@ final class Workload {
         long term = 1;
         vote(voted(term, 1));
         for (int step = 0; step < 30; step++) {
-            long last = promises.last().index();
+            long last = model.last().index();
             switch (random.nextInt(8)) {
                 case 0 -> vote(voted(++term, 1 + random.nextInt(3)));
                 case 1 -> append(run(Math.max(committed + 1, last - random.nextInt(4)), term, "x", "y"));
@@ -192,7 +192,7 @@ final class Workload {
         long term = 1;
         vote(voted(term, 1));
         for (int step = 0; step < 30; step++) {
-            long last = promises.last().index();
+            long last = model.last().index();
             switch (random.nextInt(10)) {
                 case 0 -> vote(voted(++term, 1));
                 case 1, 2 -> append(run(Math.max(committed + 1, last - random.nextInt(4)), term, "x", "y"));
@@ -213,38 +213,38 @@ final class Workload {
     }
 
     /** Retries a sync, which must fail after an earlier failure. */
-    void goOn() {
+    void retrySync() {
         storage.sync();
     }
 
     private void vote(HardState state) {
-        promises.vote(state);
+        model.vote(state);
         storage.writeHardState(state);
     }
 
     private void append(EntryRun run) {
-        promises.append(run);
+        model.append(run);
         storage.append(run);
     }
 
     private void sync() {
         storage.sync();
-        promises.synced();
+        model.synced();
     }
 
     private void take(long index, int bytes) {
-        LogPosition last = promises.positionAt(index);
+        LogPosition last = model.positionAt(index);
         committed = index;
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
             sink.write(contents(last, bytes));
             commit(sink, announced(last, bytes));
         }
     }
 
     private void commit(SnapshotSink sink, SnapshotInfo snapshot) {
-        promises.committing(snapshot);
+        model.committing(snapshot);
         sink.commit();
-        promises.committed();
+        model.committed();
     }
 
     /** Receives the snapshot up to {@code to}, and commits it if that is its end. */
@@ -263,7 +263,7 @@ final class Workload {
     }
 
     private void install(SnapshotInfo snapshot) {
-        promises.installing(snapshot);
+        model.installing(snapshot);
         storage.installSnapshot(snapshot);
         sync();
     }
@@ -275,7 +275,7 @@ final class Workload {
     }
 
     private void compact(long index) {
-        promises.compacting(index);
+        model.compacting(index);
         storage.compact(index);
     }
 
@@ -288,16 +288,16 @@ final class Workload {
 
     /** Whether any state of the log had these entries directly after this base. */
     boolean everBeganWith(LogPosition base, List<LogEntry> entries) {
-        return promises.everBeganWith(base, entries);
+        return model.everBeganWith(base, entries);
     }
 
     /** Whether recovery may return these contents after a crash. */
     boolean permits(Contents found) {
-        return promises.permit(found);
+        return model.permit(found);
     }
 
     @Override
     public String toString() {
-        return promises.toString();
+        return model.toString();
     }
 }

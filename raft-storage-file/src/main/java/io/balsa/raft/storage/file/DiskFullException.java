@@ -3,11 +3,11 @@ package io.balsa.raft.storage.file;
 import java.io.IOException;
 
 /** The disk is full. The operation had no effect that recovery could see, so the store stays usable. */
-final class NoRoomException extends IOException {
+final class DiskFullException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    NoRoomException(IOException cause) {
+    DiskFullException(IOException cause) {
         super(cause.getMessage(), cause);
     }
 }

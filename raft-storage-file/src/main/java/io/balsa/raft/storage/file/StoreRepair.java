@@ -11,27 +11,27 @@ import java.util.Optional;
 
 /**
  * Prepares a store with a corrupt log or snapshot for repair by a leader. The log is truncated at the corruption, or
- * restarted after the newest intact snapshot, and a {@linkplain MendingFile marker} records how far it reached. Until
+ * restarted after the newest intact snapshot, and a {@linkplain RepairMarker marker} records how far it reached. Until
  * it has caught up, the node {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in elections}.
  * Removed data is set aside, and deleted only when the repair has ended.
  *
  * <p>It can be repeated after a crash at any point, because the marker is durable before the log is changed.
  */
-final class Mending {
+final class StoreRepair {
 
     private static final int COPY_BYTES = 256 * 1024;
 
     private final Disk disk;
     private final IdentityFile identity;
     private final HardStateFile hardState;
-    private final Optional<MendingFile> earlier;
+    private final Optional<RepairMarker> earlier;
     private final List<String> setAside = new ArrayList<>();
 
-    Mending(Disk disk, IdentityFile identity, HardStateFile hardState) throws IOException {
+    StoreRepair(Disk disk, IdentityFile identity, HardStateFile hardState) throws IOException {
         this.disk = disk;
         this.identity = identity;
         this.hardState = hardState;
-        this.earlier = MendingFile.read(disk, owner(), currentTerm());
+        this.earlier = RepairMarker.read(disk, owner(), currentTerm());
     }
 
     private NodeIdentity owner() {
@@ -44,7 +44,7 @@ final class Mending {
 
     /** The last position that the store held before it lost entries, or {@code last} if the log has caught up. */
     LogPosition promised(LogPosition last) {
-        return earlier.map(MendingFile::promised)
+        return earlier.map(RepairMarker::promised)
                 .filter(promised -> !last.isAtLeastAsUpToDateAs(promised))
                 .orElse(last);
     }
@@ -52,27 +52,27 @@ final class Mending {
     /**
      * Removes the corrupt data from the log.
      *
-     * @param damage the corruption that recovery found
+     * @param corruption the corruption that recovery found
      * @param remains the usable part of the log
      * @param newest the newest intact snapshot
      * @return the files that were set aside
      * @throws CorruptionException the given one, if no other voter could supply the lost entries, or the latest term
      *     and vote are lost too
      */
-    List<String> mend(CorruptionException damage, LogRemains remains, Optional<SnapshotInfo> newest)
+    List<String> removeCorruption(CorruptionException corruption, LogRemains remains, Optional<SnapshotInfo> newest)
             throws IOException {
-        RecoveredLog log = remains.sound();
-        boolean begun = earlier.filter(MendingFile::begun).isPresent();
-        if ((!begun && isAlone(log.summary(), newest)) || log.hardStateVersion() > hardState.version()) {
-            throw damage;
+        RecoveredLog log = remains.intact();
+        boolean resumed = earlier.filter(RepairMarker::isInProgress).isPresent();
+        if ((!resumed && isSoleVoter(log.summary(), newest)) || log.hardStateVersion() > hardState.version()) {
+            throw corruption;
         }
-        MendingFile file = new MendingFile(promisedBy(remains), MendingFile.Phase.TRUNCATING);
+        RepairMarker file = new RepairMarker(promisedBy(remains), RepairMarker.Phase.TRUNCATING);
         file.write(disk, owner());
         LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
-        if (remains.isNothing() || log.summary().base().index() > covered.index()) {
-            beginAnew(covered);
+        if (remains.isEmpty() || log.summary().base().index() > covered.index()) {
+            restartLog(covered);
         } else {
-            cut(remains);
+            truncate(remains);
         }
         finish(file);
         return List.copyOf(setAside);
@@ -84,16 +84,16 @@ final class Mending {
      * @return the files that were set aside
      */
     List<String> discard(LogSummary log, SnapshotInfo newest) throws IOException {
-        if (isAlone(log, Optional.of(newest))) {
+        if (isSoleVoter(log, Optional.of(newest))) {
             return List.of();
         }
         LogPosition last = log.last().isAtLeastAsUpToDateAs(newest.last()) ? log.last() : newest.last();
-        return discard(new MendingFile(promised(last), MendingFile.Phase.DISCARDING));
+        return discard(new RepairMarker(promised(last), RepairMarker.Phase.DISCARDING));
     }
 
-    private List<String> discard(MendingFile file) throws IOException {
+    private List<String> discard(RepairMarker file) throws IOException {
         file.write(disk, owner());
-        beginAnew(LogPosition.ZERO);
+        restartLog(LogPosition.ZERO);
         moveAside(disk.list().stream().filter(FileNames::isSnapshot).sorted().toList());
         finish(file);
         return List.copyOf(setAside);
@@ -101,7 +101,7 @@ final class Mending {
 
     /** Finishes a discard that a crash interrupted, whose remains would look like corruption or like a usable snapshot. */
     void resumeDiscard() throws IOException {
-        if (earlier.isPresent() && earlier.get().phase() == MendingFile.Phase.DISCARDING) {
+        if (earlier.isPresent() && earlier.get().phase() == RepairMarker.Phase.DISCARDING) {
             discard(earlier.get());
         }
     }
@@ -110,18 +110,18 @@ final class Mending {
      * Marks as finished a truncation that a crash interrupted. Call it once the log has recovered, before any append.
      */
     void finishEarlier() throws IOException {
-        if (earlier.isPresent() && earlier.get().begun()) {
+        if (earlier.isPresent() && earlier.get().isInProgress()) {
             finish(earlier.get());
         }
     }
 
     /** Deletes the marker and the files that were set aside, once the log has caught up. */
-    void tidy(LogPosition last) throws IOException {
+    void deleteObsolete(LogPosition last) throws IOException {
         if (earlier.isPresent() && !last.isAtLeastAsUpToDateAs(earlier.get().promised())) {
             return;
         }
         for (String name : disk.list()) {
-            if (name.equals(FileNames.MENDING) || FileNames.isSetAside(name)) {
+            if (name.equals(FileNames.REPAIR_MARKER) || FileNames.isSetAside(name)) {
                 disk.delete(name);
             }
         }
@@ -132,14 +132,14 @@ final class Mending {
      * stands. Otherwise the more up-to-date of the earlier position and the log's last entry applies.
      */
     private LogPosition promisedBy(LogRemains remains) {
-        LogPosition known = remains.last().orElse(MendingFile.anythingOf(currentTerm()));
+        LogPosition known = remains.last().orElse(RepairMarker.unknownEndIn(currentTerm()));
         return earlier.map(
-                        file -> file.begun() || !known.isAtLeastAsUpToDateAs(file.promised()) ? file.promised() : known)
+                        file -> file.isInProgress() || !known.isAtLeastAsUpToDateAs(file.promised()) ? file.promised() : known)
                 .orElse(known);
     }
 
     /** Whether this node is the only voter, according to the data that is left. */
-    private boolean isAlone(LogSummary log, Optional<SnapshotInfo> newest) {
+    private boolean isSoleVoter(LogSummary log, Optional<SnapshotInfo> newest) {
         LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
             return false; // a log under repair had other voters, but may have lost the entry that names them
@@ -147,15 +147,15 @@ final class Mending {
         return identity.isSoleVoter(log.memberships(), newest);
     }
 
-    private void cut(LogRemains remains) throws IOException {
-        RecoveredLog log = remains.sound();
+    private void truncate(LogRemains remains) throws IOException {
+        RecoveredLog log = remains.intact();
         SegmentHeader active = log.active();
         copyAside(FileNames.segment(active.base()));
         moveAside(remains.later());
         if (remains.continued()) {
-            makeSegment(new SegmentHeader(owner(), log.end(), log.summary().last(), log.chain()));
+            createSegment(new SegmentHeader(owner(), log.end(), log.summary().last(), log.chain()));
         }
-        new LogRepair(disk, log).repair();
+        new TailCleanup(disk, log).run();
         hardState.repair(log.end());
     }
 
@@ -165,7 +165,7 @@ final class Mending {
      *
      * @param after the last entry of the newest intact snapshot
      */
-    private void beginAnew(LogPosition after) throws IOException {
+    private void restartLog(LogPosition after) throws IOException {
         List<String> segments =
                 disk.list().stream().filter(FileNames::isSegment).toList();
         long base = hardState.logSynced();
@@ -175,15 +175,15 @@ final class Mending {
             }
         }
         base = (base + SegmentHeader.BYTES) / SegmentHeader.BYTES * SegmentHeader.BYTES;
-        makeSegment(new SegmentHeader(owner(), base, after, 0));
+        createSegment(new SegmentHeader(owner(), base, after, 0));
         moveAside(segments);
         hardState.repair(base + SegmentHeader.BYTES);
     }
 
-    private void makeSegment(SegmentHeader header) throws IOException {
+    private void createSegment(SegmentHeader header) throws IOException {
         String name = FileNames.segment(header.base());
-        if (disk.list().contains(name + FileNames.NEW)) {
-            disk.delete(name + FileNames.NEW);
+        if (disk.list().contains(name + FileNames.TEMPORARY)) {
+            disk.delete(name + FileNames.TEMPORARY);
         }
         NewFile.prepare(disk, name, header.encode(), SegmentHeader.BYTES).close();
         NewFile.publish(disk, name);
@@ -192,25 +192,25 @@ final class Mending {
 
     private void moveAside(List<String> names) throws IOException {
         for (String name : names) {
-            if (isKept(name)) {
+            if (isAlreadySetAside(name)) {
                 disk.delete(name);
             } else {
-                disk.rename(name, name + FileNames.DAMAGED);
+                disk.rename(name, name + FileNames.SET_ASIDE);
             }
-            setAside.add(name + FileNames.DAMAGED);
+            setAside.add(name + FileNames.SET_ASIDE);
         }
         disk.syncDirectory();
     }
 
     private void copyAside(String name) throws IOException {
-        String copy = name + FileNames.DAMAGED;
-        if (!isKept(name)) {
+        String copy = name + FileNames.SET_ASIDE;
+        if (!isAlreadySetAside(name)) {
             List<String> files = disk.list();
-            if (files.contains(copy + FileNames.NEW)) {
-                disk.delete(copy + FileNames.NEW);
+            if (files.contains(copy + FileNames.TEMPORARY)) {
+                disk.delete(copy + FileNames.TEMPORARY);
             }
             try (DiskFile from = disk.open(name);
-                    DiskFile to = disk.create(copy + FileNames.NEW)) {
+                    DiskFile to = disk.create(copy + FileNames.TEMPORARY)) {
                 long size = from.size();
                 for (long at = 0; at < size; at += COPY_BYTES) {
                     int length = (int) Math.min(COPY_BYTES, size - at);
@@ -228,11 +228,11 @@ final class Mending {
      * Whether an interrupted repair has already set this file aside. That copy is the original and must not be
      * replaced.
      */
-    private boolean isKept(String name) throws IOException {
-        return earlier.map(MendingFile::begun).orElse(false) && disk.list().contains(name + FileNames.DAMAGED);
+    private boolean isAlreadySetAside(String name) throws IOException {
+        return earlier.map(RepairMarker::isInProgress).orElse(false) && disk.list().contains(name + FileNames.SET_ASIDE);
     }
 
-    private void finish(MendingFile file) throws IOException {
-        new MendingFile(file.promised(), MendingFile.Phase.WRITABLE).write(disk, owner());
+    private void finish(RepairMarker file) throws IOException {
+        new RepairMarker(file.promised(), RepairMarker.Phase.WRITABLE).write(disk, owner());
     }
 }

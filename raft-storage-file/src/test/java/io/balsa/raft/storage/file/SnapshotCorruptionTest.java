@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("A store with corrupt snapshots")
-class SnapshotDamageTest {
+class SnapshotCorruptionTest {
 
     private static final LogPosition OLDER = new LogPosition(2, 1);
     private static final LogPosition NEWER = new LogPosition(4, 1);
@@ -44,7 +44,7 @@ class SnapshotDamageTest {
     }
 
     private static SnapshotInfo take(FileStorage storage, LogPosition last, int bytes) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
             sink.write(contents(last, bytes));
             return sink.commit();
         }
@@ -82,10 +82,10 @@ class SnapshotDamageTest {
     @Test
     @DisplayName("is refused if any byte of the snapshot that its log needs is flipped")
     void everyByteFlipped() {
-        FaultyDisk sound = store(4, SMALL);
-        assertThat(contentsOf(sound.copy()).state().base()).isEqualTo(NEWER);
-        for (int position = 0; position < sound.bytes(NEWER_FILE).length; position++) {
-            FaultyDisk disk = sound.copy();
+        FaultyDisk intact = store(4, SMALL);
+        assertThat(contentsOf(intact.copy()).state().base()).isEqualTo(NEWER);
+        for (int position = 0; position < intact.bytes(NEWER_FILE).length; position++) {
+            FaultyDisk disk = intact.copy();
             flip(disk, NEWER_FILE, position);
 
             CorruptionException e = corruptionOf(disk);
@@ -99,9 +99,9 @@ class SnapshotDamageTest {
     @Test
     @DisplayName("is refused if the snapshot that its log needs is truncated at any length")
     void truncated() {
-        FaultyDisk sound = store(4, SMALL);
-        for (int size = 0; size < sound.bytes(NEWER_FILE).length; size++) {
-            FaultyDisk disk = sound.copy();
+        FaultyDisk intact = store(4, SMALL);
+        for (int size = 0; size < intact.bytes(NEWER_FILE).length; size++) {
+            FaultyDisk disk = intact.copy();
             disk.replace(NEWER_FILE, Arrays.copyOf(disk.bytes(NEWER_FILE), size));
 
             assertThat(corruptionOf(disk).file()).isEqualTo(NEWER_FILE);
@@ -126,7 +126,7 @@ class SnapshotDamageTest {
         FaultyDisk disk = store(4, SMALL);
         FaultyDisk other = new FaultyDisk();
         FileStorage storage = FileStorage.on(other);
-        storage.open(new NodeIdentity("orders", Samples.IDENTITY.node(), 7), Samples.FOUNDING);
+        storage.open(new NodeIdentity("orders", Samples.IDENTITY.node(), 7), Samples.INITIAL_MEMBERSHIP);
         storage.append(run(1, 1, "a", "b", "c", "d"));
         take(storage, NEWER, SMALL);
         disk.replace(NEWER_FILE, other.bytes(NEWER_FILE));
@@ -165,10 +165,10 @@ class SnapshotDamageTest {
         assertThat(state.snapshot()).hasValue(announced(OLDER, LARGE));
         assertThat(state.base()).isEqualTo(OLDER);
         assertThat(state.last()).isEqualTo(new LogPosition(6, 1));
-        Recovery.Snapshots told = storage.recovery().orElseThrow().snapshots();
-        assertThat(told.newest()).hasValue(OLDER);
-        assertThat(told.damaged()).singleElement().asString().contains(NEWER_FILE + ", byte " + offset + ":");
-        assertThat(told.deleted()).isEqualTo(1);
+        Recovery.Snapshots report = storage.recovery().orElseThrow().snapshots();
+        assertThat(report.newest()).hasValue(OLDER);
+        assertThat(report.damaged()).singleElement().asString().contains(NEWER_FILE + ", byte " + offset + ":");
+        assertThat(report.deleted()).isEqualTo(1);
         assertThat(storage.openSnapshot(NEWER)).isEmpty();
         take(storage, NEWER, LARGE);
         storage.close();

@@ -31,21 +31,21 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("soak")
 @DisplayName("A store never returns a wrong entry or silently loses one")
-class ExhaustiveDamageTest {
+class ExhaustiveCorruptionTest {
 
     private enum Verdict {
-        SOUND_AND_EQUAL,
+        UNCHANGED,
         TORN_TAIL,
-        NAMED_ERROR
+        REPORTED
     }
 
     /**
      * A store and its contents.
      *
-     * @param story the workload that wrote it
+     * @param script the workload that wrote it
      * @param torn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
      */
-    private record Sample(String name, Workload story, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
+    private record Sample(String name, Workload script, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
 
         boolean isTorn(Contents found) {
             return torn.isPresent()
@@ -64,9 +64,9 @@ class ExhaustiveDamageTest {
 
     private static final class Counts {
 
-        private final Map<Verdict, Integer> refusing = new EnumMap<>(Verdict.class);
-        private int damages;
-        private int mended;
+        private final Map<Verdict, Integer> withoutRepair = new EnumMap<>(Verdict.class);
+        private int corruptions;
+        private int repaired;
         private int lostNothing;
         private int unknown;
         private int refused;
@@ -75,7 +75,7 @@ class ExhaustiveDamageTest {
             System.out.printf(
                     "%s, %s: %d corruptions; without repair: %s; with repair: %d lost entries (%d an unknown number),"
                             + " %d had lost no entry, %d refused%n",
-                    sample, what, damages, refusing, mended, unknown, lostNothing, refused);
+                    sample, what, corruptions, withoutRepair, repaired, unknown, lostNothing, refused);
         }
     }
 
@@ -95,11 +95,11 @@ class ExhaustiveDamageTest {
                 notClosed("not closed, in a file that was used before", ofReused, reused));
     }
 
-    private static Sample closed(String name, Workload story, FaultyDisk disk) {
-        return new Sample(name, story, disk, contentsOf(disk.copy()), Optional.empty());
+    private static Sample closed(String name, Workload script, FaultyDisk disk) {
+        return new Sample(name, script, disk, contentsOf(disk.copy()), Optional.empty());
     }
 
-    private static Sample notClosed(String name, Workload story, FaultyDisk closed) {
+    private static Sample notClosed(String name, Workload script, FaultyDisk closed) {
         FaultyDisk disk = closed.copy();
         FileStorage storage = storage(disk, false);
         LogPosition last = open(storage).last();
@@ -107,13 +107,13 @@ class ExhaustiveDamageTest {
         storage.append(run(last.index() + 3, last.term(), "batch"));
         storage.sync();
         FaultyDisk crashed = disk.crash(Crash.LOSE_ALL, new Random(0));
-        return new Sample(name, story, crashed, contentsOf(crashed.copy()), Optional.of(contentsOf(closed.copy())));
+        return new Sample(name, script, crashed, contentsOf(crashed.copy()), Optional.of(contentsOf(closed.copy())));
     }
 
-    private static FileStorage storage(FaultyDisk disk, boolean mends) {
+    private static FileStorage storage(FaultyDisk disk, boolean repairs) {
         return FileStorage.builder(disk)
                 .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(mends)
+                .repairFromPeers(repairs)
                 .build();
     }
 
@@ -136,8 +136,8 @@ class ExhaustiveDamageTest {
             }
         }
         counts.print(sample, "a bit flipped");
-        assertThat(counts.refusing).containsKeys(Verdict.SOUND_AND_EQUAL, Verdict.NAMED_ERROR);
-        assertThat(counts.mended).isGreaterThan(500);
+        assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
+        assertThat(counts.repaired).isGreaterThan(500);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -157,29 +157,29 @@ class ExhaustiveDamageTest {
             }
         }
         counts.print(sample, "cut short");
-        assertThat(counts.refusing).containsKeys(Verdict.SOUND_AND_EQUAL, Verdict.NAMED_ERROR);
-        assertThat(counts.mended).isGreaterThan(500);
+        assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
+        assertThat(counts.repaired).isGreaterThan(500);
     }
 
-    private static void check(Sample sample, Counts counts, String what, Supplier<FaultyDisk> damaged) {
-        counts.damages++;
-        Verdict verdict = refusing(sample, damaged.get(), what);
-        counts.refusing.merge(verdict, 1, Integer::sum);
-        if (verdict == Verdict.NAMED_ERROR) {
-            mending(sample, counts, damaged.get(), what);
+    private static void check(Sample sample, Counts counts, String what, Supplier<FaultyDisk> corrupt) {
+        counts.corruptions++;
+        Verdict verdict = withoutRepair(sample, corrupt.get(), what);
+        counts.withoutRepair.merge(verdict, 1, Integer::sum);
+        if (verdict == Verdict.REPORTED) {
+            withRepair(sample, counts, corrupt.get(), what);
         }
     }
 
-    private static Verdict refusing(Sample sample, FaultyDisk disk, String what) {
+    private static Verdict withoutRepair(Sample sample, FaultyDisk disk, String what) {
         Contents found;
         try {
             found = contentsOf(disk);
         } catch (StorageException e) {
             assertThat(e.getMessage()).as(what).contains("the store in memory");
-            return Verdict.NAMED_ERROR;
+            return Verdict.REPORTED;
         }
         if (found.equals(sample.whole)) {
-            return Verdict.SOUND_AND_EQUAL;
+            return Verdict.UNCHANGED;
         }
         assertThat(sample.isTorn(found)).as("%s: %s", what, found).isTrue();
         return Verdict.TORN_TAIL;
@@ -189,7 +189,7 @@ class ExhaustiveDamageTest {
      * Opens a refused store with repair enabled. It must be refused again or record its loss, and reopen with the same
      * state.
      */
-    private static void mending(Sample sample, Counts counts, FaultyDisk disk, String what) {
+    private static void withRepair(Sample sample, Counts counts, FaultyDisk disk, String what) {
         FileStorage storage = storage(disk, true);
         StoredState found;
         try {
@@ -205,7 +205,7 @@ class ExhaustiveDamageTest {
                 .isTrue();
         List<LogEntry> left =
                 entries(storage, found.base().index() + 1, found.last().index());
-        boolean isBeginning = sample.story.everBeganWith(found.base(), left)
+        boolean isBeginning = sample.script.everBeganWith(found.base(), left)
                 || left.equals(sample.whole
                         .entries()
                         .subList(0, Math.min(left.size(), sample.whole.entries().size())));
@@ -213,7 +213,7 @@ class ExhaustiveDamageTest {
         if (found.promised().equals(found.last())) {
             counts.lostNothing++;
         } else {
-            counts.mended++;
+            counts.repaired++;
             counts.unknown += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
         }
         FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));

@@ -11,13 +11,13 @@ import java.util.stream.Stream;
  * identity file then commits the creation, and the other files are renamed after it. A crash before that rename leaves
  * no store; after it, the next startup {@linkplain #finish finishes} the creation.
  */
-final class Founding {
+final class StoreCreation {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
 
     private final Disk disk;
 
-    Founding(Disk disk) {
+    StoreCreation(Disk disk) {
         this.disk = disk;
     }
 
@@ -28,14 +28,14 @@ final class Founding {
      * @param base the position before the first entry; a snapshot that covers it must already exist under its temporary
      *     name
      */
-    record Beginning(HardState hardState, LogPosition base) {
+    record InitialState(HardState hardState, LogPosition base) {
 
-        static final Beginning EMPTY = new Beginning(HardState.INITIAL, LogPosition.ZERO);
+        static final InitialState EMPTY = new InitialState(HardState.INITIAL, LogPosition.ZERO);
     }
 
-    void found(IdentityFile identity, Beginning beginning, long segmentBytes) throws IOException {
-        HardStateFile.prepare(disk, identity.identity(), beginning.hardState);
-        SegmentHeader header = new SegmentHeader(identity.identity(), 0, beginning.base, 0);
+    void create(IdentityFile identity, InitialState initial, long segmentBytes) throws IOException {
+        HardStateFile.prepare(disk, identity.identity(), initial.hardState);
+        SegmentHeader header = new SegmentHeader(identity.identity(), 0, initial.base, 0);
         NewFile.prepare(disk, FIRST_SEGMENT, header.encode(), Preallocation.first(segmentBytes))
                 .close();
         NewFile.prepare(disk, FileNames.IDENTITY, identity.encode(), 0).close();
@@ -49,24 +49,24 @@ final class Founding {
      * without an identity count as corruption.
      */
     void finish(List<String> files) throws IOException {
-        List<String> nameless = nameless(files);
-        if (!nameless.isEmpty()) {
+        List<String> unpublished = unpublished(files);
+        if (!unpublished.isEmpty()) {
             disk.syncDirectory();
         }
-        for (String name : nameless) {
+        for (String name : unpublished) {
             NewFile.publish(disk, name);
         }
         disk.syncDirectory();
     }
 
     /** The final names of the files that an interrupted creation left under temporary names. */
-    static List<String> nameless(List<String> files) {
+    static List<String> unpublished(List<String> files) {
         Stream<String> snapshot = files.stream()
-                .filter(name -> name.endsWith(FileNames.NEW))
-                .map(name -> FileNames.without(FileNames.NEW, name))
+                .filter(name -> name.endsWith(FileNames.TEMPORARY))
+                .map(name -> FileNames.stripSuffix(FileNames.TEMPORARY, name))
                 .filter(FileNames::isSnapshot);
         return Stream.concat(snapshot, Stream.of(FileNames.HARD_STATE, FIRST_SEGMENT))
-                .filter(name -> !files.contains(name) && files.contains(name + FileNames.NEW))
+                .filter(name -> !files.contains(name) && files.contains(name + FileNames.TEMPORARY))
                 .toList();
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * and makes the recovered records durable. After a clean close it changes nothing. It can be repeated after another
  * crash.
  */
-final class LogRepair {
+final class TailCleanup {
 
     private static final int BLOCK_BYTES = 64 * 1024;
 
@@ -18,12 +18,12 @@ final class LogRepair {
     private long rewrittenBytes;
     private long cutBytes;
 
-    LogRepair(Disk disk, RecoveredLog log) {
+    TailCleanup(Disk disk, RecoveredLog log) {
         this.disk = disk;
         this.log = log;
     }
 
-    void repair() throws IOException {
+    void run() throws IOException {
         for (SegmentHeader unused : log.unused()) {
             disk.delete(FileNames.segment(unused.base()));
         }
@@ -32,23 +32,23 @@ final class LogRepair {
         for (int i = 0; i + 1 < segments.size(); i++) {
             long end = segments.get(i + 1).base();
             if (log.synced() < end) {
-                repairEarlier(segments.get(i), end);
+                syncEarlier(segments.get(i), end);
             }
         }
-        repairActive(log.active());
+        cleanActive(log.active());
     }
 
-    private void repairEarlier(SegmentHeader segment, long end) throws IOException {
+    private void syncEarlier(SegmentHeader segment, long end) throws IOException {
         try (DiskFile file = disk.open(FileNames.segment(segment.base()))) {
-            rewrite(file, firstDoubtful(segment), end - segment.base());
+            rewrite(file, firstUnsynced(segment), end - segment.base());
             file.force();
         }
     }
 
-    private void repairActive(SegmentHeader segment) throws IOException {
+    private void cleanActive(SegmentHeader segment) throws IOException {
         try (DiskFile file = disk.open(FileNames.segment(segment.base()))) {
             long end = log.end() - segment.base();
-            boolean rewritten = rewrite(file, firstDoubtful(segment), end);
+            boolean rewritten = rewrite(file, firstUnsynced(segment), end);
             boolean cleared = clear(file, end);
             if (rewritten || cleared) {
                 file.force();
@@ -65,7 +65,7 @@ final class LogRepair {
         return cutBytes;
     }
 
-    private long firstDoubtful(SegmentHeader segment) {
+    private long firstUnsynced(SegmentHeader segment) {
         return Math.max(SegmentHeader.BYTES, log.synced() - segment.base());
     }
 
@@ -84,7 +84,7 @@ final class LogRepair {
 
     /** Zeroes the torn tail, so that a later recovery cannot mistake any of it for a record. */
     private boolean clear(DiskFile file, long from) throws IOException {
-        long size = Math.min(file.size(), log.endOfRemains() - log.active().base());
+        long size = Math.min(file.size(), log.endOfTornTail() - log.active().base());
         int blockBytes = (int) Math.max(0, Math.min(BLOCK_BYTES, size - from));
         ByteBuffer block = ByteBuffer.allocate(blockBytes);
         ByteBuffer zeros = ByteBuffer.allocate(blockBytes);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("A corrupt store without repair from peers")
-class DamageTest {
+class CorruptionTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final int FIRST_RECORD = SegmentHeader.BYTES;
@@ -69,12 +69,12 @@ class DamageTest {
     @Test
     @DisplayName("reports any missing file after a clean close")
     void everyFileMissing() {
-        FaultyDisk sound = closedStore();
-        for (String file : sound.list().stream().filter(FileNames::isStored).toList()) {
-            FaultyDisk disk = sound.copy();
+        FaultyDisk intact = closedStore();
+        for (String file : intact.list().stream().filter(FileNames::isStored).toList()) {
+            FaultyDisk disk = intact.copy();
             disk.remove(file);
             // The name of a missing first segment is unknown, so the report names the next one.
-            String named = file.equals(FIRST_SEGMENT) ? secondSegment(sound) : file;
+            String named = file.equals(FIRST_SEGMENT) ? secondSegment(intact) : file;
             assertThat(corruptionOf(disk).file()).isEqualTo(named);
         }
     }
@@ -82,13 +82,13 @@ class DamageTest {
     @Test
     @DisplayName("reports a zeroed or random sector after a clean close, unless it changes nothing")
     void everySectorLost() {
-        FaultyDisk sound = closedStore();
-        Contents expected = contentsOf(sound.copy());
+        FaultyDisk intact = closedStore();
+        Contents expected = contentsOf(intact.copy());
         Random random = new Random(1);
-        for (String file : sound.list()) {
-            for (int at = 0; at + 512 <= sound.bytes(file).length; at += 512) {
+        for (String file : intact.list()) {
+            for (int at = 0; at + 512 <= intact.bytes(file).length; at += 512) {
                 for (byte[] lost : List.of(new byte[512], noise(random))) {
-                    FaultyDisk disk = sound.copy();
+                    FaultyDisk disk = intact.copy();
                     System.arraycopy(lost, 0, disk.bytes(file), at, 512);
                     expectSameOrReport(disk, expected, file + " sector at " + at);
                 }
@@ -239,7 +239,7 @@ class DamageTest {
     void foreignSegment() {
         FaultyDisk disk = closedStore();
         FaultyDisk other = new FaultyDisk();
-        FileStorage.on(other).open(new NodeIdentity("orders", Samples.IDENTITY.node(), 7), Samples.FOUNDING);
+        FileStorage.on(other).open(new NodeIdentity("orders", Samples.IDENTITY.node(), 7), Samples.INITIAL_MEMBERSHIP);
         disk.replace(FIRST_SEGMENT, other.bytes(FIRST_SEGMENT));
 
         assertThat(corruptionOf(disk)).hasMessageContaining("belongs to another store, orders/n1/7");

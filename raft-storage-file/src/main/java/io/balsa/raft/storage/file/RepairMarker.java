@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param promised the last entry before the loss
  */
-record MendingFile(LogPosition promised, Phase phase) {
+record RepairMarker(LogPosition promised, Phase phase) {
     /** The operation in progress on the log. */
     enum Phase {
         WRITABLE,
@@ -33,12 +33,12 @@ record MendingFile(LogPosition promised, Phase phase) {
     static final int BYTES = 128;
 
     /** Whether the log is being truncated or discarded. Then nothing was appended since {@link #promised} was recorded. */
-    boolean begun() {
+    boolean isInProgress() {
         return phase != Phase.WRITABLE;
     }
 
     /** The position to record if the former end of the log is unknown. It is ahead of every entry of this term. */
-    static LogPosition anythingOf(long term) {
+    static LogPosition unknownEndIn(long term) {
         return new LogPosition(Long.MAX_VALUE, term);
     }
 
@@ -48,41 +48,41 @@ record MendingFile(LogPosition promised, Phase phase) {
      * @param currentTerm the store's term, which bounds the loss if the marker is itself corrupt. Such a marker must be
      *     rewritten before the term increases
      */
-    static Optional<MendingFile> read(Disk disk, NodeIdentity identity, long currentTerm) throws IOException {
-        if (!disk.list().contains(FileNames.MENDING)) {
+    static Optional<RepairMarker> read(Disk disk, NodeIdentity identity, long currentTerm) throws IOException {
+        if (!disk.list().contains(FileNames.REPAIR_MARKER)) {
             return Optional.empty();
         }
-        try (DiskFile file = disk.open(FileNames.MENDING)) {
+        try (DiskFile file = disk.open(FileNames.REPAIR_MARKER)) {
             ByteBuffer block = BadBlocks.read(file, ByteBuffer.allocate(BYTES), 0);
             return Optional.of(
-                    decode(block, identity).orElse(new MendingFile(anythingOf(currentTerm), Phase.TRUNCATING)));
+                    decode(block, identity).orElse(new RepairMarker(unknownEndIn(currentTerm), Phase.TRUNCATING)));
         }
     }
 
     /** Writes the file; it is durable when this returns. */
     void write(Disk disk, NodeIdentity identity) throws IOException {
-        ByteBuffer block = FileStamp.begin(FileStamp.MENDING_MAGIC, BYTES, identity);
+        ByteBuffer block = FileStamp.begin(FileStamp.REPAIR_MAGIC, BYTES, identity);
         block.putLong(promised.index()).putLong(promised.term()).putInt(PHASE_CODES.indexOf(phase));
-        String unfinished = FileNames.MENDING + FileNames.NEW;
-        if (disk.list().contains(unfinished)) {
-            disk.delete(unfinished);
+        String temporary = FileNames.REPAIR_MARKER + FileNames.TEMPORARY;
+        if (disk.list().contains(temporary)) {
+            disk.delete(temporary);
         }
-        NewFile.prepare(disk, FileNames.MENDING, FileStamp.seal(block), BYTES).close();
-        NewFile.publish(disk, FileNames.MENDING);
+        NewFile.prepare(disk, FileNames.REPAIR_MARKER, FileStamp.seal(block), BYTES).close();
+        NewFile.publish(disk, FileNames.REPAIR_MARKER);
         disk.syncDirectory();
     }
 
     /** Deletes the marker durably, if there is one. */
     static void delete(Disk disk) throws IOException {
-        if (disk.list().contains(FileNames.MENDING)) {
-            disk.delete(FileNames.MENDING);
+        if (disk.list().contains(FileNames.REPAIR_MARKER)) {
+            disk.delete(FileNames.REPAIR_MARKER);
             disk.syncDirectory();
         }
     }
 
-    private static Optional<MendingFile> decode(ByteBuffer block, NodeIdentity identity) {
+    private static Optional<RepairMarker> decode(ByteBuffer block, NodeIdentity identity) {
         if (block.limit() != BYTES
-                || !FileStamp.isSound(block, FileStamp.MENDING_MAGIC)
+                || !FileStamp.isIntact(block, FileStamp.REPAIR_MAGIC)
                 || FileStamp.formatOf(block) != FileStamp.FORMAT
                 || !FileStamp.identityOf(block).equals(identity)) {
             return Optional.empty();
@@ -90,6 +90,6 @@ record MendingFile(LogPosition promised, Phase phase) {
         LogPosition promised = new LogPosition(block.getLong(), block.getLong());
         return Optional.of(block.getInt())
                 .filter(code -> code >= 0 && code < PHASE_CODES.size())
-                .map(code -> new MendingFile(promised, PHASE_CODES.get(code)));
+                .map(code -> new RepairMarker(promised, PHASE_CODES.get(code)));
     }
 }

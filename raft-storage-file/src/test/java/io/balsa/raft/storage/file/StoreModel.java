@@ -14,7 +14,7 @@ import java.util.Optional;
  * The model of a store: every state that the log, hard state and snapshots went through, and which of them was last
  * acknowledged as durable.
  */
-final class Promises {
+final class StoreModel {
 
     /** The entries after a base position. */
     private record Log(LogPosition base, List<LogEntry> entries) {

@@ -1,9 +1,9 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.FOUNDING;
+import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.Samples.IDENTITY;
 import static io.balsa.raft.storage.file.Samples.announced;
-import static io.balsa.raft.storage.file.Samples.chance;
+import static io.balsa.raft.storage.file.Samples.seededRandom;
 import static io.balsa.raft.storage.file.Samples.contents;
 import static io.balsa.raft.storage.file.Samples.entries;
 import static io.balsa.raft.storage.file.Samples.open;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @DisplayName("A store that has lost entries to corruption")
-class MendedStoreTest {
+class RepairedStoreTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final LogPosition LAST = new LogPosition(9, 2);
@@ -111,10 +111,10 @@ class MendedStoreTest {
         assertThat(found.promised()).isEqualTo(LAST);
         assertThat(found.hardState()).isEqualTo(voted(2, 3));
         assertThat(entries(storage, 2)).isEqualTo(allEntries().subList(0, 2));
-        Recovery.Mending told = storage.recovery().flatMap(Recovery::repair).orElseThrow();
-        assertThat(told.promised()).isEqualTo(LAST);
-        assertThat(told.damage().orElseThrow()).contains(FIRST_SEGMENT).contains("log index 3");
-        assertThat(told.setAside()).containsExactlyElementsOf(setAside(disk)).hasSize(2);
+        Recovery.Mending report = storage.recovery().flatMap(Recovery::repair).orElseThrow();
+        assertThat(report.promised()).isEqualTo(LAST);
+        assertThat(report.damage().orElseThrow()).contains(FIRST_SEGMENT).contains("log index 3");
+        assertThat(report.setAside()).containsExactlyElementsOf(setAside(disk)).hasSize(2);
     }
 
     @Test
@@ -151,7 +151,7 @@ class MendedStoreTest {
         assertThat(between.promised()).isEqualTo(LAST);
         assertThat(setAside(disk)).hasSize(2);
         before[(int) runAt(size(1, "a", "b")) + 100] ^= 0x10;
-        assertThat(disk.bytes(FIRST_SEGMENT + FileNames.DAMAGED)).isEqualTo(before);
+        assertThat(disk.bytes(FIRST_SEGMENT + FileNames.SET_ASIDE)).isEqualTo(before);
         again.append(runOfSize(4, 1, 1000));
         again.append(runOfSize(5, 2, 1500));
         again.append(run(6, 2, "f", "g", "h", "i"));
@@ -159,11 +159,11 @@ class MendedStoreTest {
         again.close();
 
         FileStorage whole = storage(disk);
-        StoredState mended = open(whole);
-        assertThat(mended.promised()).isEqualTo(LAST).isEqualTo(mended.last());
+        StoredState repaired = open(whole);
+        assertThat(repaired.promised()).isEqualTo(LAST).isEqualTo(repaired.last());
         assertThat(entries(whole, 9)).isEqualTo(allEntries());
         assertThat(whole.recovery().flatMap(Recovery::repair)).isEmpty();
-        assertThat(disk.list()).noneMatch(FileNames::isSetAside).doesNotContain(FileNames.MENDING);
+        assertThat(disk.list()).noneMatch(FileNames::isSetAside).doesNotContain(FileNames.REPAIR_MARKER);
     }
 
     @Test
@@ -181,13 +181,13 @@ class MendedStoreTest {
     @Test
     @DisplayName("continues in a new segment if the next one is corrupt or missing")
     void corruptSegmentHeader() {
-        FaultyDisk damaged = store();
+        FaultyDisk corrupt = store();
         FaultyDisk missing = store();
-        String second = secondSegment(damaged);
-        flip(damaged, second, 20);
+        String second = secondSegment(corrupt);
+        flip(corrupt, second, 20);
         missing.remove(second);
 
-        for (FaultyDisk disk : List.of(damaged, missing)) {
+        for (FaultyDisk disk : List.of(corrupt, missing)) {
             FileStorage storage = storage(disk);
             StoredState found = open(storage);
             assertThat(found.last().term()).isEqualTo(1);
@@ -199,10 +199,10 @@ class MendedStoreTest {
             assertThat(open(storage(disk)).last())
                     .isEqualTo(new LogPosition(found.last().index() + 1, 3));
         }
-        assertThat(open(storage(damagedCopy(second))).promised()).isEqualTo(LAST);
+        assertThat(open(storage(corruptCopy(second))).promised()).isEqualTo(LAST);
     }
 
-    private static FaultyDisk damagedCopy(String file) {
+    private static FaultyDisk corruptCopy(String file) {
         FaultyDisk disk = store();
         flip(disk, file, 20);
         return disk;
@@ -239,7 +239,7 @@ class MendedStoreTest {
         storage.append(run(5, 1, "e"));
         storage.sync();
         LogPosition covered = new LogPosition(4, 1);
-        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, FOUNDING)) {
+        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, INITIAL_MEMBERSHIP)) {
             sink.write(contents(covered, 30));
             assertThat(sink.commit()).isEqualTo(announced(covered, 30));
         }
@@ -269,9 +269,9 @@ class MendedStoreTest {
         storage.installSnapshot(announced(covered, 40));
         storage.sync();
         storage.close();
-        StoredState mended = open(storage(disk));
-        assertThat(mended.last()).isEqualTo(covered).isEqualTo(mended.promised());
-        assertThat(disk.list()).doesNotContain(FileNames.MENDING);
+        StoredState repaired = open(storage(disk));
+        assertThat(repaired.last()).isEqualTo(covered).isEqualTo(repaired.promised());
+        assertThat(disk.list()).doesNotContain(FileNames.REPAIR_MARKER);
     }
 
     @Test
@@ -302,7 +302,7 @@ class MendedStoreTest {
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
         open(storage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
-        flip(crashed, FileNames.MENDING, 100);
+        flip(crashed, FileNames.REPAIR_MARKER, 100);
         FileStorage storage = storage(crashed);
         assertThat(open(storage).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
         storage.writeHardState(voted(5, 2));
@@ -319,7 +319,7 @@ class MendedStoreTest {
         flip(disk, secondSegment(disk), 20);
         open(storage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
-        flip(crashed, FileNames.MENDING, 100);
+        flip(crashed, FileNames.REPAIR_MARKER, 100);
         FileStorage storage = storage(crashed);
         assertThat(open(storage).promised().index()).isEqualTo(Long.MAX_VALUE);
 
@@ -385,7 +385,7 @@ class MendedStoreTest {
             flip(disk, FIRST_SEGMENT, position);
             stores.add(disk);
         }
-        stores.add(damagedCopy(secondSegment(store())));
+        stores.add(corruptCopy(secondSegment(store())));
         FaultyDisk missing = store();
         missing.remove(secondSegment(missing));
         stores.add(missing);
@@ -394,18 +394,18 @@ class MendedStoreTest {
         stores.add(snapshot);
 
         int cuts = stores.stream()
-                .mapToInt(damaged -> cutEverywhere(damaged, mode))
+                .mapToInt(corrupt -> cutEverywhere(corrupt, mode))
                 .sum();
 
         assertThat(cuts).isGreaterThan(100);
     }
 
-    private static int cutEverywhere(FaultyDisk damaged, Crash mode) {
-        StoredState expected = open(storage(damaged.copy()));
+    private static int cutEverywhere(FaultyDisk corrupt, Crash mode) {
+        StoredState expected = open(storage(corrupt.copy()));
         for (int operation = 0; ; operation++) {
-            FaultyDisk disk = damaged.copy().cutPowerAt(operation);
+            FaultyDisk disk = corrupt.copy().cutPowerAt(operation);
             Optional<StoredState> done = openOn(disk);
-            FaultyDisk crashed = disk.crash(mode, chance(operation));
+            FaultyDisk crashed = disk.crash(mode, seededRandom(operation));
             FileStorage storage = storage(crashed);
             StoredState found = open(storage);
             String what = "cut at operation " + operation + " of " + disk.trace();
