@@ -140,8 +140,7 @@ record CatalogImage(
     }
 
     static CorruptionException lost(Disk disk) {
-        return new CorruptionException(
-                disk.toString(),
+        return Corruption.of(disk,
                 SharedNames.CATALOGS.get(0),
                 0,
                 0,

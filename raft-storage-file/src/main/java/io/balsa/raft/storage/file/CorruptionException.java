@@ -10,35 +10,22 @@ public final class CorruptionException extends StorageException {
 
     private static final long serialVersionUID = 1L;
 
-    private static final String REMEDY =
-            "; do not run the node on this directory: it may have lost votes or acknowledged entries. Remove it from the cluster and add it again under a new id with an empty directory";
-
-    private static final String SNAPSHOT_REMEDY =
-            "; the corrupt data was not used; the next snapshot taken or received replaces it";
+    static {
+        Corruption.register(CorruptionException::new);
+    }
 
     private final String file;
     private final long offset;
     private final long index;
     private final String problem;
 
-    CorruptionException(String directory, String file, long offset, long index, String problem) {
-        this(new Place(directory, file, offset, index), problem, REMEDY);
-    }
-
-    private CorruptionException(Place place, String problem, String remedy) {
-        super("the store in " + place.directory + " is corrupt: "
-                + findingOf(place.file, place.offset, place.index, problem) + remedy);
-        this.file = place.file;
-        this.offset = place.offset;
-        this.index = place.index;
-        this.problem = problem;
-    }
-
-    private record Place(String directory, String file, long offset, long index) {}
-
-    /** Corruption of a snapshot, which alone does not make the store unusable. */
-    static CorruptionException ofSnapshot(String directory, String file, long offset, String problem) {
-        return new CorruptionException(new Place(directory, file, offset, 0), problem, SNAPSHOT_REMEDY);
+    private CorruptionException(Corruption found) {
+        super("the store in " + found.disk() + " is corrupt: "
+                + findingOf(found.file(), found.offset(), found.index(), found.problem()) + found.remedy());
+        this.file = found.file();
+        this.offset = found.offset();
+        this.index = found.index();
+        this.problem = found.problem();
     }
 
     private static String findingOf(String file, long offset, long index, String problem) {

@@ -126,6 +126,6 @@ public interface Disk {
      * implementation matches the operating systems' error messages.
      */
     default boolean isFull(IOException failure) {
-        return OutOfSpace.isReportedBy(failure);
+        return IoErrors.isDiskFull(failure);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.file.StoreInspection.Progress;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.FileManifest;
@@ -19,22 +20,19 @@ final class Examination {
 
     private final InspectedDisk disk;
     private final IdentityFile identity;
-    private final boolean inUse;
+    private final SnapshotExamination snapshots;
     private final List<CorruptionException> refusals = new ArrayList<>();
-    private final List<CorruptionException> corruptSnapshots = new ArrayList<>();
-    private final List<CorruptionException> newerCorrupt = new ArrayList<>(); // newer than the newest intact snapshot
     private Optional<HardStateFound> hardState = Optional.empty();
-    private Optional<SnapshotInfo> newest = Optional.empty();
 
     private record HardStateFound(HardState state, long version, long logSynced) {}
 
     /** The report, and the index with which the log's entries can be read. */
     record Found(StoreReport report, RunIndex index) {}
 
-    Examination(InspectedDisk disk, IdentityFile identity, boolean inUse) {
+    Examination(InspectedDisk disk, IdentityFile identity) {
         this.disk = disk;
         this.identity = identity;
-        this.inUse = inUse;
+        this.snapshots = new SnapshotExamination(disk, identity.identity());
     }
 
     /**
@@ -42,16 +40,16 @@ final class Examination {
      *
      * @param wholeSnapshots whether to verify the snapshots' contents too
      */
-    Found examine(boolean wholeSnapshots, StoreInspection.Progress progress) throws IOException {
+    Found examine(boolean wholeSnapshots, Progress progress) throws IOException {
         List<String> files = disk.list();
-        long logBytes = sizeOf(files.stream().filter(FileNames::isSegment).toList());
-        long snapshotBytes = wholeSnapshots ? snapshotBytes(files) : 0;
-        count(progress, logBytes + snapshotBytes);
+        long logBytes = disk.sizeOf(files.stream().filter(FileNames::isSegment).toList());
+        long snapshotBytes = wholeSnapshots ? snapshots.snapshotBytes(files) : 0;
+        disk.reportTo(progress, logBytes + snapshotBytes);
         readHardState(files);
         LogRecovery recovery = new LogRecovery(
                 disk, owner(), hardState.map(HardStateFound::logSynced).orElse(0L));
         Optional<RecoveredLog> log = replay(recovery, files);
-        List<StoreReport.Snapshot> snapshots = readSnapshots(files, wholeSnapshots);
+        List<StoreReport.Snapshot> found = snapshots.readSnapshots(files, wholeSnapshots);
         if (log.isPresent()) {
             requireCovered(log.get());
         }
@@ -59,12 +57,10 @@ final class Examination {
         StoreReport report = new StoreReport(
                 owner(),
                 identity.initialMembership(),
-                inUse,
+                disk.isInUse(),
                 hardState.map(HardStateFound::state),
                 logOf(recovery.replayed(), segments, logBytes),
-                snapshots,
-                refusals,
-                corruptSnapshots);
+                found, refusals, snapshots.corruptSnapshots());
         return new Found(report, recovery.replayed().index());
     }
 
@@ -72,44 +68,9 @@ final class Examination {
         return identity.identity();
     }
 
-    void count(StoreInspection.Progress progress, long total) {
-        long[] read = new long[1];
-        disk.countWith(bytes -> {
-            read[0] += bytes;
-            progress.read(Math.min(read[0], total), total); // some bytes are read twice
-        });
-    }
 
-    long snapshotBytes(List<String> files) throws IOException {
-        List<String> snapshots = files.stream().filter(FileNames::isSnapshot).toList();
-        long bytes = sizeOf(snapshots);
-        for (String name : snapshots) {
-            bytes += new FilePool(disk)
-                    .entriesOf(name).stream()
-                            .mapToLong(FileManifest.Entry::length)
-                            .sum();
-        }
-        return bytes;
-    }
 
-    long sizeOf(List<String> files) throws IOException {
-        long bytes = 0;
-        for (String name : files) {
-            try (DiskFile file = disk.open(name)) {
-                bytes += file.size();
-            } catch (IOException e) {
-                requireGone(name, e);
-            }
-        }
-        return bytes;
-    }
 
-    /** Rethrows the failure, unless a running node has deleted the file meanwhile. */
-    private void requireGone(String name, IOException failure) throws IOException {
-        if (!inUse || disk.list().contains(name)) {
-            throw failure;
-        }
-    }
 
     private void readHardState(List<String> files) throws IOException {
         try (HardStateFile file = StoreOpening.openHardState(disk, owner(), files)) {
@@ -129,7 +90,7 @@ final class Examination {
             }
             return Optional.of(log);
         } catch (CorruptionException e) {
-            if (!inUse) { // a write in progress can look like corruption
+            if (!disk.isInUse()) { // a write in progress can look like corruption
                 refusals.add(e);
             }
             requireStillThere(files.stream().filter(FileNames::isSegment).toList());
@@ -142,58 +103,19 @@ final class Examination {
      * log.
      */
     private void requireStillThere(List<String> segments) throws IOException {
-        if (inUse && !disk.list().containsAll(segments)) {
+        if (disk.isInUse() && !disk.list().containsAll(segments)) {
             throw new IOException("a segment was deleted during the read");
         }
     }
 
-    List<CorruptionException> corruptSnapshots() {
-        return corruptSnapshots;
-    }
 
-    List<StoreReport.Snapshot> readSnapshots(List<String> files, boolean whole) throws IOException {
-        List<StoreReport.Snapshot> snapshots = new ArrayList<>();
-        List<String> names = files.stream()
-                .filter(FileNames::isSnapshot)
-                .map(FileNames::lastOf)
-                .sorted(Snapshots.OLDEST_FIRST.reversed())
-                .map(FileNames::snapshot)
-                .toList();
-        for (String name : names) {
-            try {
-                snapshots.add(readSnapshot(name, whole));
-            } catch (IOException e) {
-                requireGone(name, e);
-            }
-        }
-        return snapshots;
-    }
 
-    private StoreReport.Snapshot readSnapshot(String name, boolean whole) throws IOException {
-        Optional<SnapshotInfo> info = Optional.empty();
-        try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, owner())) {
-            if (whole) {
-                snapshot.verify();
-            }
-            info = Optional.of(snapshot.info());
-            newest = newest.or(() -> Optional.of(snapshot.info()));
-        } catch (CorruptionException e) {
-            if (inUse && !disk.list().contains(name)) {
-                throw new IOException(name + " was deleted during the read", e);
-            }
-            corruptSnapshots.add(e);
-            if (newest.isEmpty()) {
-                newerCorrupt.add(e);
-            }
-        }
-        return new StoreReport.Snapshot(name, FileNames.lastOf(name), info);
-    }
 
     private void requireCovered(RecoveredLog log) {
         try {
-            SnapshotRecovery.requireCovered(disk, log, newest, newerCorrupt);
+            log.requireCovered(disk, snapshots.newest(), snapshots.newerCorrupt());
         } catch (CorruptionException e) {
-            if (!inUse) {
+            if (!disk.isInUse()) {
                 refusals.add(e);
             }
         }

@@ -38,7 +38,7 @@ final class FailureLatch {
     }
 
     private String describe(String action, IOException e) {
-        return action + " in " + disk + ": " + FileStorage.reasonOf(e);
+        return action + " in " + disk + ": " + IoErrors.reasonOf(e);
     }
 
     synchronized void fail(Throwable cause) {

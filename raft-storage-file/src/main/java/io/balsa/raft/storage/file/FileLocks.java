@@ -3,6 +3,7 @@ package io.balsa.raft.storage.file;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.nio.file.attribute.BasicFileAttributes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -44,7 +45,7 @@ final class FileLocks {
         if (mode == Mode.EXCLUSIVE && Files.notExists(file)) {
             FileChannel.open(file, StandardOpenOption.CREATE, WRITE).close();
         }
-        Object key = NioDisk.keyOf(file);
+        Object key = keyOf(file);
         if (HELD.containsKey(key)) {
             return Optional.empty();
         }
@@ -74,4 +75,11 @@ final class FileLocks {
         HELD.remove(key, channel);
         channel.close();
     }
+
+    /** Device and inode; on systems without them, the real path. */
+    static Object keyOf(Path file) throws IOException {
+        Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        return key == null ? file.toRealPath() : key;
+    }
+
 }

@@ -52,8 +52,7 @@ final class FileSetReader extends StoredSnapshot {
     private void add(FileManifest.Entry entry, long position, Set<String> present) throws IOException {
         String stored = FileNames.content(entry);
         if (!present.contains(stored)) {
-            throw corrupt(
-                    disk, stored, 0, "snapshot file " + entry.name() + " is missing, or was set aside as corrupt");
+            throw Corruption.ofSnapshot(disk, stored, 0, "snapshot file " + entry.name() + " is missing, or was set aside as corrupt");
         }
         DiskFile file = files.get(stored);
         if (file == null) {
@@ -61,8 +60,7 @@ final class FileSetReader extends StoredSnapshot {
             files.put(stored, file);
         }
         if (file.size() != entry.length()) {
-            throw corrupt(
-                    disk, stored, 0, "snapshot file " + entry.name() + " is not " + entry.length() + " bytes long");
+            throw Corruption.ofSnapshot(disk, stored, 0, "snapshot file " + entry.name() + " is not " + entry.length() + " bytes long");
         }
         entriesByPosition.put(position, entry);
         storedNames.put(entry.name(), stored);
@@ -86,7 +84,7 @@ final class FileSetReader extends StoredSnapshot {
             long offset = position - within - found.getKey();
             String stored = FileNames.content(entry);
             if (!FilePool.readBlock(Objects.requireNonNull(files.get(stored)), entry, offset, block)) {
-                throw corrupt(disk, stored, offset, "snapshot file " + entry.name() + " is corrupt");
+                throw Corruption.ofSnapshot(disk, stored, offset, "snapshot file " + entry.name() + " is corrupt");
             }
             blockPosition = position - within;
         }

@@ -57,7 +57,7 @@ public final class FileStorage implements Storage {
 
     private final Disk disk;
     private final Settings settings;
-    private StoreOpening.Request request = new StoreOpening.Request(0, OptionalLong.empty());
+    private OpenRequest request = OpenRequest.NONE;
     private volatile @Nullable OpenStore store;
     private volatile @Nullable Recovery recovery;
     private volatile @Nullable Throwable failure;
@@ -98,18 +98,18 @@ public final class FileStorage implements Storage {
             store = opened;
             return opened.state();
         } catch (IOException e) {
-            throw new StorageException("the store in " + disk + " cannot be opened: " + reasonOf(e), e);
+            throw new StorageException("the store in " + disk + " cannot be opened: " + IoErrors.reasonOf(e), e);
         }
     }
 
     @Override
     public void deferSnapshotVerification(long appliedIndex) {
-        request = new StoreOpening.Request(appliedIndex, request.discardedStore());
+        request = new OpenRequest(appliedIndex, request.discardedStore());
     }
 
     @Override
     public void discardOnOpen(long storeId) {
-        request = new StoreOpening.Request(request.resumeIndex(), OptionalLong.of(storeId));
+        request = new OpenRequest(request.resumeIndex(), OptionalLong.of(storeId));
     }
 
     /** The recovery report: empty until {@link #open} returns, and kept after {@link #close}. Thread-safe. */
@@ -150,7 +150,7 @@ public final class FileStorage implements Storage {
             return opened.hasRoom();
         } catch (IOException e) {
             failure = e;
-            throw new StorageException("the reserve file in " + disk + " cannot be created: " + reasonOf(e), e);
+            throw new StorageException("the reserve file in " + disk + " cannot be created: " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -167,7 +167,7 @@ public final class FileStorage implements Storage {
             opened.checkIntact();
         } catch (IOException e) {
             StorageException lost = new StorageException(
-                    "the store in " + disk + " was deleted, replaced or made unreadable while in use: " + reasonOf(e),
+                    "the store in " + disk + " was deleted, replaced or made unreadable while in use: " + IoErrors.reasonOf(e),
                     e);
             failure = lost;
             throw lost;
@@ -200,7 +200,7 @@ public final class FileStorage implements Storage {
         try {
             return opened.read(from, to, maxBytes);
         } catch (IOException e) {
-            throw new StorageException("the log in " + disk + " cannot be read: " + reasonOf(e), e);
+            throw new StorageException("the log in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -268,7 +268,7 @@ public final class FileStorage implements Storage {
         try {
             return opened.scrub();
         } catch (IOException e) {
-            throw new StorageException("the store in " + disk + " cannot be read: " + reasonOf(e), e);
+            throw new StorageException("the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -292,7 +292,7 @@ public final class FileStorage implements Storage {
                 opened.markClosed();
             }
         } catch (IOException e) {
-            throw new StorageException("the store in " + disk + " could not be closed: " + reasonOf(e), e);
+            throw new StorageException("the store in " + disk + " could not be closed: " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -310,7 +310,7 @@ public final class FileStorage implements Storage {
         try {
             return call.on(opened.snapshots());
         } catch (IOException e) {
-            throw new StorageException("cannot " + what + " a snapshot in " + disk + ": " + reasonOf(e), e);
+            throw new StorageException("cannot " + what + " a snapshot in " + disk + ": " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -319,10 +319,10 @@ public final class FileStorage implements Storage {
         try {
             write.to(opened);
         } catch (DiskFullException e) {
-            throw new StorageFullException("no disk space for " + what + " in " + disk + ": " + reasonOf(e), e);
+            throw new StorageFullException("no disk space for " + what + " in " + disk + ": " + IoErrors.reasonOf(e), e);
         } catch (IOException e) {
             failure = e;
-            throw new StorageException(what + " in " + disk + " could not be written: " + reasonOf(e), e);
+            throw new StorageException(what + " in " + disk + " could not be written: " + IoErrors.reasonOf(e), e);
         } catch (RuntimeException | Error e) {
             failure = e;
             throw e;
@@ -343,16 +343,6 @@ public final class FileStorage implements Storage {
         return opened;
     }
 
-    static String reasonOf(IOException e) {
-        String reason = String.valueOf(e.getMessage());
-        if (e instanceof AccessDeniedException) {
-            return "no permission to access " + reason;
-        }
-        if (e instanceof NoSuchFileException) {
-            return reason + " is missing";
-        }
-        return e instanceof NotDirectoryException ? reason + " is not a directory" : reason;
-    }
 
     /** Builds a {@link FileStorage}. Not thread-safe. */
     public static final class Builder {

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.file.StoreInspection.Progress;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryRun;
@@ -17,15 +18,13 @@ final class GroupExamination {
 
     private final InspectedDisk disk;
     private final int id;
-    private final boolean inUse;
     private final NodeIdentity host;
     private final IdentityFile owner;
     private @Nullable ReplayedLog intact;
 
-    GroupExamination(InspectedDisk disk, int id, boolean inUse) throws IOException {
+    GroupExamination(InspectedDisk disk, int id) throws IOException {
         this.disk = disk;
         this.id = id;
-        this.inUse = inUse;
         host = SharedOpening.readIdentity(disk);
         owner = readCatalog().requireGroup(disk, id).owner();
     }
@@ -41,7 +40,7 @@ final class GroupExamination {
 
     /** A running host's writes can look like corruption. */
     private void requireStopped() throws IOException {
-        if (inUse) {
+        if (disk.isInUse()) {
             throw new IOException("it changed during the read");
         }
     }
@@ -60,20 +59,19 @@ final class GroupExamination {
                 : List.of();
     }
 
-    StoreReport examine(boolean wholeSnapshots, StoreInspection.Progress progress) throws IOException {
+    StoreReport examine(boolean wholeSnapshots, Progress progress) throws IOException {
         CatalogImage catalog = readCatalog();
         CatalogEntry group = catalog.requireGroup(disk, id);
         List<String> segments = SharedNames.segments(disk.list()).stream()
                 .map(SharedNames::segment)
                 .toList();
-        Examination shared = new Examination(disk, owner, inUse);
-        Examination own = new Examination(directory(), owner, inUse);
-        long logBytes = shared.sizeOf(segments);
-        shared.count(progress, logBytes + (wholeSnapshots ? own.snapshotBytes(snapshotFiles()) : 0));
+        SnapshotExamination own = new SnapshotExamination(directory(), owner.identity());
+        long logBytes = disk.sizeOf(segments);
+        disk.reportTo(progress, logBytes + (wholeSnapshots ? own.snapshotBytes(snapshotFiles()) : 0));
         WalReplay replay = WalReplay.of(disk, host.storeId(), catalog, segments);
         List<StoreReport.Snapshot> snapshots = own.readSnapshots(snapshotFiles(), wholeSnapshots);
         Optional<SnapshotInfo> newest =
-                snapshots.stream().flatMap(snapshot -> snapshot.info().stream()).findFirst();
+                own.newest();
         ReplayedLog found = replay.logOf(group);
         found = found.firstBroken().isPresent() ? found.compactedBy(newest) : found;
         List<CorruptionException> refusals = new ArrayList<>();
@@ -86,7 +84,7 @@ final class GroupExamination {
                 .ifPresent(refusals::add);
         ReplayedLog log = found.intactPrefix();
         intact = log;
-        boolean closed = !inUse && replay.end().equals(catalog.synced());
+        boolean closed = !disk.isInUse() && replay.end().equals(catalog.synced());
         StoreReport.Log summary = new StoreReport.Log(
                 log.base(),
                 log.last(),
@@ -99,11 +97,11 @@ final class GroupExamination {
         return new StoreReport(
                 owner.identity(),
                 owner.initialMembership(),
-                inUse,
+                disk.isInUse(),
                 Optional.of(group.hardState()),
                 summary,
                 snapshots,
-                inUse ? List.of() : refusals,
+                disk.isInUse() ? List.of() : refusals,
                 own.corruptSnapshots());
     }
 

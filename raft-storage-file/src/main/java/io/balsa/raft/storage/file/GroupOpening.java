@@ -17,10 +17,10 @@ final class GroupOpening {
     private final GroupIndex index;
     private final int id;
     private final Disk directory;
-    private final StoreOpening.Request request;
+    private final OpenRequest request;
     private SnapshotRecovery snapshots;
 
-    GroupOpening(SharedStore store, GroupIndex index, StoreOpening.Request request) throws IOException {
+    GroupOpening(SharedStore store, GroupIndex index, OpenRequest request) throws IOException {
         this.store = store;
         this.index = index;
         this.request = request;
@@ -102,8 +102,7 @@ final class GroupOpening {
             return Optional.empty();
         }
         Optional<CorruptionException> first = corrupt.stream().findFirst();
-        return Optional.of(new CorruptionException(
-                directory.toString(),
+        return Optional.of(Corruption.of(directory,
                 first.map(CorruptionException::file).orElse("snapshot-*.snap"),
                 first.map(CorruptionException::offset).orElse(0L),
                 baseIndex,

@@ -35,7 +35,7 @@ final class GroupStorage implements Storage, Snapshots.Owner {
     private final SharedStore store;
     private final int id;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private StoreOpening.Request request = new StoreOpening.Request(0, OptionalLong.empty());
+    private OpenRequest request = OpenRequest.NONE;
     private volatile @Nullable Opened opened;
     private volatile @Nullable CorruptSnapshot corruptSnapshot;
 
@@ -88,12 +88,12 @@ final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public void deferSnapshotVerification(long appliedIndex) {
-        request = new StoreOpening.Request(appliedIndex, request.discardedStore());
+        request = new OpenRequest(appliedIndex, request.discardedStore());
     }
 
     @Override
     public void discardOnOpen(long storeId) {
-        request = new StoreOpening.Request(request.resumeIndex(), OptionalLong.of(storeId));
+        request = new OpenRequest(request.resumeIndex(), OptionalLong.of(storeId));
     }
 
     @Override

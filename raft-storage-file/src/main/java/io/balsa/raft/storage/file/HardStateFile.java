@@ -76,13 +76,11 @@ final class HardStateFile implements Closeable {
                 decode(slotIndex, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
                         .ifPresent(slots::add);
                 if (!bad.isEmpty()) { // unlike a torn slot, it may hold a vote that was sent
-                    throw new CorruptionException(
-                            disk.toString(), FileNames.HARD_STATE, at, 0, "a term and vote slot cannot be read");
+                    throw Corruption.of(disk, FileNames.HARD_STATE, at, 0, "a term and vote slot cannot be read");
                 }
             }
             if (slots.isEmpty()) {
-                throw new CorruptionException(
-                        disk.toString(), FileNames.HARD_STATE, 0, 0, "both term and vote slots are corrupt");
+                throw Corruption.of(disk, FileNames.HARD_STATE, 0, 0, "both term and vote slots are corrupt");
             }
             opened = true;
             return new HardStateFile(file, identity, slots);

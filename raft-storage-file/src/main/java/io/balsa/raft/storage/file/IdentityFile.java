@@ -114,6 +114,6 @@ record IdentityFile(NodeIdentity identity, Membership initialMembership, int for
     }
 
     private static CorruptionException corrupt(Disk disk, String problem) {
-        return new CorruptionException(disk.toString(), FileNames.IDENTITY, 0, 0, problem);
+        return Corruption.of(disk, FileNames.IDENTITY, 0, 0, problem);
     }
 }

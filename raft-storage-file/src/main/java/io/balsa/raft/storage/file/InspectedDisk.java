@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.file.StoreInspection.Progress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,19 +17,25 @@ final class InspectedDisk implements Disk {
 
     private final Disk disk;
     private final List<String> unpublished;
+    private final boolean inUse;
     private LongConsumer counter = bytes -> {};
 
     /**
      * Wraps a disk without accessing it. The list holds the final names of the files that still have temporary ones.
      */
-    InspectedDisk(Disk disk, List<String> unpublished) {
+    InspectedDisk(Disk disk, List<String> unpublished, boolean inUse) {
         this.disk = disk;
         this.unpublished = List.copyOf(unpublished);
+this.inUse = inUse;
     }
 
-    /** Reports the size of each later read to {@code counter}. */
-    void countWith(LongConsumer counter) {
-        this.counter = counter;
+    /** Reports the progress of later reads, which are expected to total this many bytes. */
+    void reportTo(Progress progress, long total) {
+        long[] read = new long[1];
+        counter = bytes -> {
+            read[0] += bytes;
+            progress.read(Math.min(read[0], total), total); // some bytes are read twice
+        };
     }
 
     /** The exception for a write during an inspection, which is a bug in this library. */
@@ -50,8 +57,8 @@ final class InspectedDisk implements Disk {
 
     @Override
     public InspectedDisk directory(String name) {
-        InspectedDisk inner = new InspectedDisk(disk.directory(name), List.of());
-        inner.countWith(bytes -> counter.accept(bytes));
+        InspectedDisk inner = new InspectedDisk(disk.directory(name), List.of(), inUse);
+        inner.counter = bytes -> counter.accept(bytes);
         return inner;
     }
 
@@ -135,4 +142,30 @@ final class InspectedDisk implements Disk {
             throw refused();
         }
     }
+
+    /** The total size of these files. */
+    long sizeOf(List<String> files) throws IOException {
+        long bytes = 0;
+        for (String name : files) {
+            try (DiskFile file = open(name)) {
+                bytes += file.size();
+            } catch (IOException e) {
+                requireGone(name, e);
+            }
+        }
+        return bytes;
+    }
+
+    /** Rethrows the failure, unless a running node has deleted the file meanwhile. */
+    void requireGone(String name, IOException failure) throws IOException {
+        if (!inUse || list().contains(name)) {
+            throw failure;
+        }
+    }
+
+    /** Whether a node was using the store when the inspection began. */
+    boolean isInUse() {
+        return inUse;
+    }
+
 }

@@ -125,8 +125,7 @@ final class LogReader implements Closeable {
     private CorruptionException corrupt(RunIndex.Range range) {
         Long base = bases.floor(range.offset());
         long start = base == null ? 0 : base;
-        return new CorruptionException(
-                disk.toString(),
+        return Corruption.of(disk,
                 FileNames.segment(start),
                 range.offset() - start,
                 range.from(),

@@ -274,7 +274,6 @@ final class LogRecovery {
     }
 
     private CorruptionException corrupt(String file, long offset, String problem) {
-        return new CorruptionException(
-                disk.toString(), file, offset, summary.last().index() + 1, problem);
+        return Corruption.of(disk, file, offset, summary.last().index() + 1, problem);
     }
 }

@@ -88,14 +88,9 @@ public final class NioDisk implements Disk {
 
     @Override
     public Optional<Object> fileKey(String name) throws IOException {
-        return Optional.of(keyOf(directory.resolve(name)));
+        return Optional.of(FileLocks.keyOf(directory.resolve(name)));
     }
 
-    /** Device and inode; on systems without them, the real path. */
-    static Object keyOf(Path file) throws IOException {
-        Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-        return key == null ? file.toRealPath() : key;
-    }
 
     @Override
     public List<String> list() throws IOException {
@@ -159,7 +154,7 @@ public final class NioDisk implements Disk {
     /** Also true if less than one block is free, because error messages may be localised. */
     @Override
     public boolean isFull(IOException failure) {
-        return OutOfSpace.isReportedBy(failure) || usableBytes() < BLOCK_BYTES;
+        return IoErrors.isDiskFull(failure) || usableBytes() < BLOCK_BYTES;
     }
 
     private boolean isSameDevice(Path other) throws IOException {

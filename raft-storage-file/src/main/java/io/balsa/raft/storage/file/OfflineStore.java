@@ -73,11 +73,11 @@ public final class OfflineStore {
             if (group.isPresent()) {
                 seedGroup(group.getAsInt(), identity, snapshot, contents);
             } else {
-                new Seeding(new NamingDisk(disk), identity, snapshot).seed(contents);
+                new StoreCreation(new NamingDisk(disk)).seed(identity, snapshot, contents, FileStorage.DEFAULT_SEGMENT_BYTES);
             }
         } catch (IOException e) {
             throw new StorageException(
-                    "cannot seed a store in " + disk + " from the " + snapshot + ": " + FileStorage.reasonOf(e), e);
+                    "cannot seed a store in " + disk + " from the " + snapshot + ": " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -124,7 +124,7 @@ public final class OfflineStore {
         try {
             new HostRestore(new NamingDisk(disk), host, new Member(host.node(), address), snapshots).run(contents);
         } catch (IOException e) {
-            throw new StorageException("cannot restore the groups in " + disk + ": " + FileStorage.reasonOf(e), e);
+            throw new StorageException("cannot restore the groups in " + disk + ": " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -184,7 +184,7 @@ public final class OfflineStore {
             host.open(SharedOpening.readIdentity(disk));
             return force(host.group(group.getAsInt()), found, survivors);
         } catch (IOException e) {
-            throw new StorageException("the store in " + disk + " cannot be read: " + FileStorage.reasonOf(e), e);
+            throw new StorageException("the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -233,7 +233,7 @@ public final class OfflineStore {
         Disk named = new NamingDisk(disk);
         try {
             if (!named.list().contains(FileNames.IDENTITY)) {
-                StoreOpening.requireNotRestoring(disk, named.list());
+                StoreDirectory.requireNotRestoring(disk, named.list());
                 throw new StorageException("there is no store in " + disk);
             }
             return group.isEmpty()
@@ -242,7 +242,7 @@ public final class OfflineStore {
                             .requireGroup(disk, group.getAsInt())
                             .owner();
         } catch (IOException e) {
-            throw new StorageException("the store in " + disk + " cannot be read: " + FileStorage.reasonOf(e), e);
+            throw new StorageException("the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import java.util.Optional;
 import java.util.List;
 
 /**
@@ -40,4 +43,26 @@ record RecoveredLog(
     SegmentHeader active() {
         return segments.get(segments.size() - 1);
     }
+
+    /**
+     * Throws unless a snapshot covers all entries before the log's start.
+     *
+     * @param newest the newest intact snapshot
+     * @param corruption the findings in newer snapshots, newest first
+     */
+    void requireCovered(
+            Disk disk, Optional<SnapshotInfo> newest, List<CorruptionException> corruption) {
+        LogPosition base = summary.base();
+        if (newest.map(SnapshotInfo::index).orElse(0L) >= base.index()) {
+            return;
+        }
+        String problem = "the log begins after entry " + base.index() + ", and no intact snapshot covers that entry";
+        if (corruption.isEmpty()) {
+            String file = FileNames.segment(segments.get(0).base());
+            throw Corruption.of(disk, file, 0, base.index(), problem + ": a file is missing");
+        }
+        CorruptionException first = corruption.get(0);
+        throw Corruption.of(disk, first.file(), first.offset(), base.index(), first.problem() + "; " + problem);
+    }
+
 }

@@ -171,7 +171,7 @@ final class Scrubber implements Closeable {
         if (log.hasSegment(base)) {
             log.onCorruptSegment(file);
             found = Optional.of(new Found(
-                    new CorruptionException(disk.toString(), file, offset, 0, problem), base, Optional.empty()));
+                    Corruption.of(disk, file, offset, 0, problem), base, Optional.empty()));
         }
     }
 

@@ -64,7 +64,7 @@ public final class SharedFileStorage implements HostStorage {
         try {
             store = SharedOpening.open(new NamingDisk(disk), settings, host);
         } catch (IOException e) {
-            throw new StorageException("the store in " + disk + " cannot be opened: " + FileStorage.reasonOf(e), e);
+            throw new StorageException("the store in " + disk + " cannot be opened: " + IoErrors.reasonOf(e), e);
         }
         return opened().parts.host();
     }

@@ -57,7 +57,7 @@ final class SharedOpening {
         Deque<Closeable> open = new ArrayDeque<>();
         try {
             disk.createDirectory();
-            open.push(StoreOpening.lock(disk));
+            open.push(StoreDirectory.lock(disk));
             List<String> files = disk.list();
             String identityFile = files.contains(FileNames.IDENTITY) ? FileNames.IDENTITY : newIdentityFile;
             if (!files.contains(identityFile)) {
@@ -90,13 +90,13 @@ final class SharedOpening {
         List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.TEMPORARY)
                 ? files.stream().filter(SharedNames::isStored).toList()
                 : List.of();
-        StoreOpening.requireIdentity(
+        StoreDirectory.requireIdentity(
                 disk, files.stream().filter(name -> !leftovers.contains(name)).toList());
         for (String name : leftovers) {
             disk.delete(name);
         }
         disk.syncDirectory();
-        StoreOpening.deleteTemporaryFiles(disk);
+        StoreDirectory.deleteTemporaryFiles(disk);
         ByteBuffer identity =
                 FileStamp.begin(FileStamp.IDENTITY_MAGIC, FileStamp.BYTES, parts.host(), FileStamp.SHARED_FORMAT);
         NewFile.prepare(disk, FileNames.IDENTITY, FileStamp.seal(identity), 0).close();
@@ -168,7 +168,7 @@ final class SharedOpening {
             if (term > 0 && !repairable) {
                 throw replay.unattributed().get();
             }
-            LogPosition promised = term == 0 ? LogPosition.ZERO : RepairMarker.unknownEndIn(term);
+            LogPosition promised = term == 0 ? LogPosition.ZERO : new LogPosition(Long.MAX_VALUE, term);
             catalog.update(group.id(), entry -> entry.promising(promised).restartedAfter(LogPosition.ZERO));
             return new ReplayedLog(LogPosition.ZERO, List.of());
         }

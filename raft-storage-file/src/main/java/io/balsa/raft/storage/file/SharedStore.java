@@ -87,7 +87,7 @@ final class SharedStore implements Closeable {
         IdentityFile owner = new IdentityFile(replica, snapshot.membership());
         prepare(group, owner);
         directories.create(group);
-        new Seeding(directories.of(group), replica, snapshot).publishSnapshot(contents);
+        new SnapshotImport(directories.of(group), replica, snapshot).publish(contents);
         create(group, owner, snapshot.last());
     }
 
@@ -128,7 +128,7 @@ final class SharedStore implements Closeable {
     /** A failure that leaves the store usable. */
     StorageException failure(String action, IOException cause) {
         return new StorageException(
-                "cannot " + action + " in " + parts.disk() + ": " + FileStorage.reasonOf(cause), cause);
+                "cannot " + action + " in " + parts.disk() + ": " + IoErrors.reasonOf(cause), cause);
     }
 
     /** Logs corruption, which may belong to no group that could report it. */

@@ -107,7 +107,7 @@ final class SnapshotDraft implements SnapshotSink {
     private StorageException failed(IOException e) {
         snapshots.freeSpaceAfter(e);
         StorageException failure = new StorageException(
-                "the " + expected + " could not be written to " + file + ": " + FileStorage.reasonOf(e), e);
+                "the " + expected + " could not be written to " + file + ": " + IoErrors.reasonOf(e), e);
         discard(failure);
         return failure;
     }
@@ -137,7 +137,7 @@ final class SnapshotDraft implements SnapshotSink {
                 snapshots.delete(file);
             }
         } catch (IOException e) {
-            throw new StorageException("the " + expected + " could not be closed: " + FileStorage.reasonOf(e), e);
+            throw new StorageException("the " + expected + " could not be closed: " + IoErrors.reasonOf(e), e);
         }
     }
 

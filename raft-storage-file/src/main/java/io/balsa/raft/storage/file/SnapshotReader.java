@@ -38,7 +38,7 @@ final class SnapshotReader extends StoredSnapshot {
             checksum.update(payload(number));
         }
         if ((int) checksum.getValue() != info().checksum()) {
-            throw corrupt(disk, name, 0, "snapshot checksum mismatch");
+            throw Corruption.ofSnapshot(disk, name, 0, "snapshot checksum mismatch");
         }
     }
 
@@ -54,7 +54,7 @@ final class SnapshotReader extends StoredSnapshot {
             long position = SnapshotBlock.positionOf(number, headerBytes);
             BadBlocks.read(file, block.clear().limit(SnapshotBlock.HEAD_BYTES + length), position);
             if (!SnapshotBlock.isIntact(header, number, block, length)) {
-                throw corrupt(disk, name, position, "block " + number + " of the snapshot is corrupt");
+                throw Corruption.ofSnapshot(disk, name, position, "block " + number + " of the snapshot is corrupt");
             }
             held = number;
         }

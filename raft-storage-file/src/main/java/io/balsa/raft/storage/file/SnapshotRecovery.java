@@ -73,37 +73,7 @@ final class SnapshotRecovery {
         published.subList(0, corruption.size()).clear();
     }
 
-    /**
-     * Makes sure that the newest sound one covers whatever this log does not begin with.
-     *
-     * @throws CorruptionException if it does not, or if there is none
-     */
-    void requireCovered(RecoveredLog log) {
-        requireCovered(disk, log, newest, corruption);
-    }
 
-    /**
-     * Makes sure that a snapshot covers whatever the log does not begin with.
-     *
-     * @param newest the newest sound snapshot
-     * @param corruption what is wrong with those that are newer, newest first
-     * @throws CorruptionException if none does
-     */
-    static void requireCovered(
-            Disk disk, RecoveredLog log, Optional<SnapshotInfo> newest, List<CorruptionException> corruption) {
-        LogPosition base = log.summary().base();
-        if (newest.map(SnapshotInfo::index).orElse(0L) >= base.index()) {
-            return;
-        }
-        String problem = "the log begins after entry " + base.index() + ", and no intact snapshot covers that entry";
-        if (corruption.isEmpty()) {
-            String file = FileNames.segment(log.segments().get(0).base());
-            throw new CorruptionException(disk.toString(), file, 0, base.index(), problem + ": a file is missing");
-        }
-        CorruptionException first = corruption.get(0);
-        throw new CorruptionException(
-                disk.toString(), first.file(), first.offset(), base.index(), first.problem() + "; " + problem);
-    }
 
     /** Deletes the snapshots that are corrupt or surplus, and the partial ones that cannot be resumed. */
     void deleteObsolete(int kept) throws IOException {

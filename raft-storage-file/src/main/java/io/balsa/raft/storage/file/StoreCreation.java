@@ -1,5 +1,11 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.cluster.NodeIdentity;
+import java.util.Optional;
+import java.io.InputStream;
+import java.io.Closeable;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import java.io.IOException;
@@ -21,21 +27,36 @@ final class StoreCreation {
         this.disk = disk;
     }
 
-    /**
-     * The initial state of a store.
-     *
-     * @param hardState term and vote
-     * @param base the position before the first entry; a snapshot that covers it must already exist under its temporary
-     *     name
-     */
-    record InitialState(HardState hardState, LogPosition base) {
 
-        static final InitialState EMPTY = new InitialState(HardState.INITIAL, LogPosition.ZERO);
+    /** Creates a store from an exported snapshot. The log begins after the snapshot. */
+    void seed(NodeIdentity identity, SnapshotInfo snapshot, InputStream contents, long segmentBytes) throws IOException {
+        disk.createDirectory();
+        Closeable lock = StoreDirectory.lock(disk);
+        try {
+            requireNoStore();
+            StoreDirectory.deleteTemporaryFiles(disk);
+            SnapshotImport imported = new SnapshotImport(disk, identity, snapshot);
+            imported.prepare(contents);
+            IdentityFile owner = new IdentityFile(identity, snapshot.membership());
+            create(imported.isFileSet() ? owner.withFileSets() : owner, snapshot.last(), segmentBytes);
+        } finally {
+            lock.close();
+        }
     }
 
-    void create(IdentityFile identity, InitialState initial, long segmentBytes) throws IOException {
-        HardStateFile.prepare(disk, identity.identity(), initial.hardState);
-        SegmentHeader header = new SegmentHeader(identity.identity(), 0, initial.base, 0);
+    private void requireNoStore() throws IOException {
+        List<String> stored =
+                disk.list().stream().filter(FileNames::isStored).sorted().toList();
+        if (!stored.isEmpty()) {
+            throw new StorageException("a store already exists in " + disk + " (" + stored
+                    + "); restore the snapshot into an empty directory");
+        }
+    }
+
+    /** Creates a store whose log begins after {@code base}, in that term. A snapshot that covers it must be prepared already. */
+    void create(IdentityFile identity, LogPosition base, long segmentBytes) throws IOException {
+        HardStateFile.prepare(disk, identity.identity(), new HardState(base.term(), Optional.empty()));
+        SegmentHeader header = new SegmentHeader(identity.identity(), 0, base, 0);
         NewFile.prepare(disk, FIRST_SEGMENT, header.encode(), Preallocation.first(segmentBytes))
                 .close();
         NewFile.prepare(disk, FileNames.IDENTITY, identity.encode(), 0).close();

@@ -93,14 +93,14 @@ public final class StoreInspection implements AutoCloseable {
     public static SortedSet<Integer> groups(Path directory) {
         Disk disk = new NamingDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
         try {
-            StoreOpening.requireNotRestoring(disk, disk.list());
+            StoreDirectory.requireNotRestoring(disk, disk.list());
             SortedMap<Integer, CatalogEntry> entries = CatalogImage.read(
                             disk, SharedOpening.readIdentity(disk), disk.list())
                     .entries();
             entries.values().removeIf(entry -> !entry.isLive());
             return new TreeSet<>(entries.keySet());
         } catch (IOException e) {
-            throw new StorageException("cannot read a store in " + disk + ": " + FileStorage.reasonOf(e), e);
+            throw new StorageException("cannot read a store in " + disk + ": " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -115,23 +115,22 @@ public final class StoreInspection implements AutoCloseable {
         boolean opened = false;
         try {
             List<String> files = named.list();
-            StoreOpening.requireIdentity(disk, files);
+            StoreDirectory.requireIdentity(disk, files);
             if (!files.contains(FileNames.IDENTITY)) {
                 throw new StorageException("there is no store in " + disk);
             }
             // A store without a lock file is a copy that no node has opened yet.
             lock = files.contains(FileNames.LOCK) ? named.lock(FileNames.LOCK) : Optional.of(() -> {});
-            List<String> unpublished = StoreCreation.unpublished(files);
-            InspectedDisk inspected = new InspectedDisk(named, unpublished);
+            InspectedDisk inspected = new InspectedDisk(named, StoreCreation.unpublished(files), lock.isEmpty());
             Optional<GroupExamination> group = id.isPresent()
-                    ? Optional.of(new GroupExamination(inspected, id.getAsInt(), lock.isEmpty()))
+                    ? Optional.of(new GroupExamination(inspected, id.getAsInt()))
                     : Optional.empty();
             IdentityFile owner = group.isPresent() ? group.get().owner() : IdentityFile.read(inspected);
             StoreInspection inspection = new StoreInspection(inspected, lock, owner, group);
             opened = true;
             return inspection;
         } catch (IOException e) {
-            throw new StorageException("cannot read a store in " + disk + ": " + FileStorage.reasonOf(e), e);
+            throw new StorageException("cannot read a store in " + disk + ": " + IoErrors.reasonOf(e), e);
         } finally {
             if (!opened) {
                 lock.ifPresent(StoreInspection::release);
@@ -198,7 +197,7 @@ public final class StoreInspection implements AutoCloseable {
             return reading(() -> group.get().examine(wholeSnapshots, progress));
         }
         Examination.Found result =
-                reading(() -> new Examination(disk, identity, isInUse()).examine(wholeSnapshots, progress));
+                reading(() -> new Examination(disk, identity).examine(wholeSnapshots, progress));
         found = result;
         return result.report();
     }
@@ -283,7 +282,7 @@ public final class StoreInspection implements AutoCloseable {
      */
     public SnapshotSource openSnapshot(LogPosition last) {
         Objects.requireNonNull(last, "last");
-        disk.countWith(bytes -> {});
+        disk.reportTo(Progress.NONE, 0);
         return reading(() -> StoredSnapshot.open(
                 group.map(GroupExamination::directory).orElse(disk), FileNames.snapshot(last), identity()));
     }
@@ -297,7 +296,7 @@ public final class StoreInspection implements AutoCloseable {
             return reading.read();
         } catch (IOException e) {
             throw new StorageException(
-                    "the store in " + disk + " cannot be read: " + FileStorage.reasonOf(e)
+                    "the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e)
                             + (isInUse() ? "; a server is using it, so try again" : ""),
                     e);
         }
@@ -313,7 +312,7 @@ public final class StoreInspection implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw new StorageException("cannot release the store lock: " + FileStorage.reasonOf(e), e);
+            throw new StorageException("cannot release the store lock: " + IoErrors.reasonOf(e), e);
         }
     }
 }

@@ -20,24 +20,17 @@ final class StoreOpening {
 
     private final Disk disk;
     private final Settings settings;
-    private final Request request;
+    private final OpenRequest request;
     private final FileWatch watch;
     private final Deque<Closeable> open = new ArrayDeque<>(); // closed in reverse order of opening
 
-    private StoreOpening(Disk disk, Settings settings, Request request) {
+    private StoreOpening(Disk disk, Settings settings, OpenRequest request) {
         this.disk = disk;
         this.settings = settings;
         this.request = request;
         this.watch = new FileWatch(disk);
     }
 
-    /**
-     * The node's requests for the coming open.
-     *
-     * @param resumeIndex the index at which the state machine resumes; 0 if it needs the snapshot
-     * @param discardedStore the id of the store whose log and snapshots are to be discarded
-     */
-    record Request(long resumeIndex, OptionalLong discardedStore) {}
 
     private record SnapshotOwner(Disk disk, IdentityFile identity, StoredLog log) implements Snapshots.Owner {
 
@@ -56,12 +49,12 @@ final class StoreOpening {
     private record Found(IdentityFile identity, boolean created, int deletedFiles) {}
 
     /** Locks and recovers the store on this disk, and creates it if there is none. */
-    static OpenStore open(Disk disk, Settings settings, Request request, NodeIdentity requested, Membership initialMembership)
+    static OpenStore open(Disk disk, Settings settings, OpenRequest request, NodeIdentity requested, Membership initialMembership)
             throws IOException {
         StoreOpening opening = new StoreOpening(disk, settings, request);
         try {
             disk.createDirectory();
-            opening.open.push(lock(disk));
+            opening.open.push(StoreDirectory.lock(disk));
             opening.watch.watch(FileNames.LOCK);
             return opening.recover(opening.find(new IdentityFile(requested, initialMembership)));
         } catch (IOException | RuntimeException | Error e) {
@@ -70,12 +63,6 @@ final class StoreOpening {
         }
     }
 
-    /** Takes the store's lock, or throws if the store is in use. */
-    static Closeable lock(Disk disk) throws IOException {
-        return disk.lock(FileNames.LOCK)
-                .orElseThrow(() -> new StorageException("the store in " + disk
-                        + " is in use by another server; stop that one, or give this one a directory of its own"));
-    }
 
     private Found find(IdentityFile requested) throws IOException {
         List<String> files = disk.list();
@@ -86,9 +73,9 @@ final class StoreOpening {
             store.finish(files);
             return new Found(found, false, 0);
         }
-        requireIdentity(disk, files);
-        int deletedFiles = deleteTemporaryFiles(disk);
-        store.create(requested, StoreCreation.InitialState.EMPTY, settings.segmentBytes());
+        StoreDirectory.requireIdentity(disk, files);
+        int deletedFiles = StoreDirectory.deleteTemporaryFiles(disk);
+        store.create(requested, LogPosition.ZERO, settings.segmentBytes());
         return new Found(IdentityFile.read(disk), true, deletedFiles);
     }
 
@@ -105,7 +92,7 @@ final class StoreOpening {
         RecoveredLog log = examined.log;
         SnapshotRecovery snapshots = examined.snapshots;
         // Verification ends here. So far, only a creation, repair or discard has written to the disk.
-        int deletedFiles = found.deletedFiles() + deleteTemporaryFiles(disk);
+        int deletedFiles = found.deletedFiles() + StoreDirectory.deleteTemporaryFiles(disk);
         TailCleanup tail = new TailCleanup(disk, log);
         tail.run();
         if (!found.created()) {
@@ -161,20 +148,20 @@ final class StoreOpening {
     private Examined examine(IdentityFile identity, HardStateFile hardState) throws IOException {
         List<String> files = disk.list();
         LogRecovery recovery = new LogRecovery(disk, identity.identity(), hardState.logSynced());
-        SnapshotRecovery snapshots = findSnapshots(identity.identity(), files, request.resumeIndex);
+        SnapshotRecovery snapshots = findSnapshots(identity.identity(), files, request.resumeIndex());
         try {
             RecoveredLog log = recovery.recover(files);
             requireNewest(disk, hardState.version(), log);
-            if (log.summary().last().index() < request.resumeIndex) {
+            if (log.summary().last().index() < request.resumeIndex()) {
                 snapshots = findSnapshots(identity.identity(), files, 0);
             }
-            snapshots.requireCovered(log);
+            log.requireCovered(disk, snapshots.newest(), snapshots.corruption());
             return new Examined(log, snapshots, Optional.empty(), List.of());
         } catch (CorruptionException corruption) {
             if (!settings.repairFromPeers()) {
                 throw corruption;
             }
-            if (request.resumeIndex > 0) {
+            if (request.resumeIndex() > 0) {
                 snapshots = findSnapshots(identity.identity(), files, 0);
             }
             StoreRepair repair = new StoreRepair(disk, identity, hardState);
@@ -193,7 +180,7 @@ final class StoreOpening {
     private Examined discardIfAsked(IdentityFile identity, HardStateFile hardState, Examined found) throws IOException {
         Optional<SnapshotInfo> newest = found.snapshots.newest();
         if (newest.isEmpty()
-                || !request.discardedStore.equals(
+                || !request.discardedStore().equals(
                         OptionalLong.of(identity.identity().storeId()))) {
             return found;
         }
@@ -210,30 +197,16 @@ final class StoreOpening {
         List<String> files = disk.list();
         SnapshotRecovery snapshots = findSnapshots(identity, files, 0);
         RecoveredLog log = new LogRecovery(disk, identity, hardState.logSynced()).recover(files);
-        snapshots.requireCovered(log);
+        log.requireCovered(disk, snapshots.newest(), snapshots.corruption());
         return new Examined(log, snapshots, corruption, setAside);
     }
 
-    /** Throws if the directory has store files but no identity. */
-    static void requireIdentity(Disk disk, List<String> files) {
-        requireNotRestoring(disk, files);
-        if (!files.contains(FileNames.IDENTITY) && files.stream().anyMatch(FileNames::isStored)) {
-            throw new CorruptionException(
-                    disk.toString(), FileNames.IDENTITY, 0, 0, "the file is missing, but other store files exist");
-        }
-    }
 
-    static void requireNotRestoring(Disk disk, List<String> files) {
-        if (files.contains(FileNames.RESTORING)) {
-            throw new StorageException(
-                    "the store in " + disk + " is only partly restored; repeat the restore to finish it");
-        }
-    }
 
     /** Opens the hard state, and throws if its file is missing. */
     static HardStateFile openHardState(Disk disk, NodeIdentity identity, List<String> files) throws IOException {
         if (!files.contains(FileNames.HARD_STATE)) {
-            throw new CorruptionException(disk.toString(), FileNames.HARD_STATE, 0, 0, "the file is missing");
+            throw Corruption.of(disk, FileNames.HARD_STATE, 0, 0, "the file is missing");
         }
         return HardStateFile.open(disk, identity);
     }
@@ -241,8 +214,7 @@ final class StoreOpening {
     /** Throws if a log record shows that a newer hard state than the recovered one was durable. */
     static void requireNewest(Disk disk, long hardStateVersion, RecoveredLog log) {
         if (log.hardStateVersion() > hardStateVersion) {
-            throw new CorruptionException(
-                    disk.toString(), FileNames.HARD_STATE, 0, 0, "the newest term and vote are lost");
+            throw Corruption.of(disk, FileNames.HARD_STATE, 0, 0, "the newest term and vote are lost");
         }
     }
 
@@ -289,15 +261,4 @@ final class StoreOpening {
                 promised);
     }
 
-    /** Deletes the temporary files that a crash left behind, and returns their number. */
-    static int deleteTemporaryFiles(Disk disk) throws IOException {
-        int deleted = 0;
-        for (String name : disk.list()) {
-            if (FileNames.isTemporary(name)) {
-                disk.delete(name);
-                deleted++;
-            }
-        }
-        return deleted;
-    }
 }

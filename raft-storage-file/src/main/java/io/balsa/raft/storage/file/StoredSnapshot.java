@@ -27,18 +27,18 @@ abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotR
         DiskFile file = disk.open(name);
         try {
             SnapshotHeader header = SnapshotHeader.read(file)
-                    .orElseThrow(() -> corrupt(disk, name, 0, "the snapshot header is corrupt"));
+                    .orElseThrow(() -> Corruption.ofSnapshot(disk, name, 0, "the snapshot header is corrupt"));
             if (!header.identity().equals(identity)) {
-                throw corrupt(disk, name, 0, "the snapshot belongs to another store, " + header.identity());
+                throw Corruption.ofSnapshot(disk, name, 0, "the snapshot belongs to another store, " + header.identity());
             }
             if (!FileNames.snapshot(header.info().last()).equals(name)) {
-                throw corrupt(disk, name, 0, "the snapshot header does not match the file name");
+                throw Corruption.ofSnapshot(disk, name, 0, "the snapshot header does not match the file name");
             }
             if (!header.isFileSet()) {
                 return new SnapshotReader(disk, name, file, header);
             }
             FileManifest manifest = ManifestFile.read(file, header)
-                    .orElseThrow(() -> corrupt(disk, name, header.bytes(), "the snapshot's manifest is corrupt"));
+                    .orElseThrow(() -> Corruption.ofSnapshot(disk, name, header.bytes(), "the snapshot's manifest is corrupt"));
             file.close();
             return FileSetReader.openFiles(disk, header.info(), manifest);
         } catch (IOException | RuntimeException | Error e) {
@@ -47,9 +47,6 @@ abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotR
         }
     }
 
-    static CorruptionException corrupt(Disk disk, String name, long offset, String problem) {
-        return CorruptionException.ofSnapshot(disk.toString(), name, offset, problem);
-    }
 
     /** Sets the listener for corruption that {@link #read} finds. */
     void onCorruption(Consumer<CorruptionException> next) {
@@ -89,7 +86,7 @@ abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotR
             throw e;
         } catch (IOException e) {
             throw new StorageException(
-                    "the " + info() + " in " + disk + " cannot be read: " + FileStorage.reasonOf(e), e);
+                    "the " + info() + " in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
         into.position(into.position() + out.position());
         return out.position();
@@ -101,7 +98,7 @@ abstract sealed class StoredSnapshot implements SnapshotSource permits SnapshotR
             closeFiles();
         } catch (IOException e) {
             throw new StorageException(
-                    "the " + info() + " in " + disk + " could not be closed: " + FileStorage.reasonOf(e), e);
+                    "the " + info() + " in " + disk + " could not be closed: " + IoErrors.reasonOf(e), e);
         }
     }
 }

@@ -188,8 +188,7 @@ final class WalReplay {
     }
 
     private CorruptionException corruptionAt(long offset, String problem) {
-        return new CorruptionException(
-                disk.toString(),
+        return Corruption.of(disk,
                 SharedNames.segment(WalMark.segmentOf(offset)),
                 WalMark.positionOf(offset),
                 0,

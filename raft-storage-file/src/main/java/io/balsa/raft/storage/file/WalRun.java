@@ -39,8 +39,7 @@ record WalRun(long first, int count, long term, boolean membership, long offset,
     }
 
     CorruptionException corruption(Disk disk, int group) {
-        return new CorruptionException(
-                disk.toString(),
+        return Corruption.of(disk,
                 SharedNames.segment(segment()),
                 WalMark.positionOf(offset),
                 first,

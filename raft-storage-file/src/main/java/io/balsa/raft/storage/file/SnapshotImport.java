@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates a store, or a group's snapshot, from an exported snapshot. */
-final class Seeding {
+/** Writes an exported snapshot into the empty directory of a new store or group. */
+final class SnapshotImport {
 
     private static final int STEP_BYTES = 64 * 1024;
 
@@ -23,7 +23,7 @@ final class Seeding {
     private final String file;
     private final FilePool pool;
 
-    Seeding(Disk disk, NodeIdentity identity, SnapshotInfo snapshot) {
+    SnapshotImport(Disk disk, NodeIdentity identity, SnapshotInfo snapshot) {
         this.disk = disk;
         this.identity = identity;
         this.snapshot = snapshot;
@@ -31,42 +31,21 @@ final class Seeding {
         this.pool = new FilePool(disk);
     }
 
-    void seed(InputStream contents) throws IOException {
-        disk.createDirectory();
-        Closeable lock = StoreOpening.lock(disk);
-        try {
-            requireNoStore();
-            StoreOpening.deleteTemporaryFiles(disk);
-            prepareSnapshot(contents);
-            HardState hardState = new HardState(snapshot.last().term(), Optional.empty());
-            IdentityFile owner = new IdentityFile(identity, snapshot.membership());
-            new StoreCreation(disk)
-                    .create(
-                            pool.isUsed() ? owner.withFileSets() : owner,
-                            new StoreCreation.InitialState(hardState, snapshot.last()),
-                            FileStorage.DEFAULT_SEGMENT_BYTES);
-        } finally {
-            lock.close();
-        }
-    }
 
-    /** Writes only the snapshot, durably, into a group's empty directory. */
-    void publishSnapshot(InputStream contents) throws IOException {
-        prepareSnapshot(contents);
+    /** Writes the snapshot and durably gives it its final name. */
+    void publish(InputStream contents) throws IOException {
+        prepare(contents);
         NewFile.publish(disk, FileNames.snapshot(snapshot.last()));
         disk.syncDirectory();
     }
 
-    private void requireNoStore() throws IOException {
-        List<String> stored =
-                disk.list().stream().filter(FileNames::isStored).sorted().toList();
-        if (!stored.isEmpty()) {
-            throw new StorageException("a store already exists in " + disk + " (" + stored
-                    + "); restore the snapshot into an empty directory");
-        }
-    }
 
-    private void prepareSnapshot(InputStream contents) throws IOException {
+    boolean isFileSet() {
+ return pool.isUsed();
+}
+
+    /** Writes and syncs the snapshot under its temporary name. */
+ void prepare(InputStream contents) throws IOException {
         boolean complete = false;
         String problem = "truncated or checksum mismatch";
         SnapshotHeader header = new SnapshotHeader(identity, snapshot);
