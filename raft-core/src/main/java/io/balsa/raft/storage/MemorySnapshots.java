@@ -110,7 +110,7 @@ final class MemorySnapshots {
                 requireOpen();
                 byte[] whole = bytes.toByteArray();
                 SnapshotInfo written = new SnapshotInfo(
-                        info.last(), info.membershipIndex(), info.membership(), whole.length, checksumOf(whole));
+                        info.last(), info.membershipIndex(), info.membership(), whole.length, Crc32c.of(ByteBuffer.wrap(whole)));
                 if (received && !written.equals(info)) {
                     throw corruptTransfer("size or checksum mismatch");
                 }
@@ -147,11 +147,6 @@ final class MemorySnapshots {
         }
     }
 
-    private static int checksumOf(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
-    }
 
     /** A committed snapshot. A reader's reference keeps it readable after it was dropped. */
     private static final class Snapshot implements SnapshotSource {

@@ -19,11 +19,8 @@ record BorrowingDisk(Disk disk, Lender lender) implements Disk {
         boolean freeSpace() throws IOException;
     }
 
-    private interface Allocation<T> {
-        T run() throws IOException;
-    }
 
-    private <T> T borrowing(Allocation<T> allocation) throws IOException {
+    private <T> T borrowing(IoCall<T> allocation) throws IOException {
         while (true) {
             try {
                 return allocation.run();

@@ -139,7 +139,7 @@ final class Catalog implements Closeable {
         write(() -> planImage(0));
     }
 
-    private void write(FailureLatch.Step plan) {
+    private void write(IoStep plan) {
         synchronized (files) {
             latch.run("write the catalog", () -> {
                 files.finish();

@@ -22,7 +22,7 @@ final class CatalogFiles implements Closeable {
     private final Disk disk;
     private final FileWatch watch;
     private final List<Mirror> mirrors = new ArrayList<>();
-    private final Deque<FailureLatch.Step> steps = new ArrayDeque<>();
+    private final Deque<IoStep> steps = new ArrayDeque<>();
     private int position;
 
     /** Orders the copies so that the one that recovery read is replaced last. */
@@ -60,12 +60,12 @@ final class CatalogFiles implements Closeable {
         }
     }
 
-    void plan(FailureLatch.Step step) {
+    void plan(IoStep step) {
         steps.add(step);
     }
 
     void finish() throws IOException {
-        for (FailureLatch.Step step = steps.peek(); step != null; step = steps.peek()) {
+        for (IoStep step = steps.peek(); step != null; step = steps.peek()) {
             try {
                 step.run();
             } catch (IOException e) {

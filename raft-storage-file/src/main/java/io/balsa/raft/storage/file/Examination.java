@@ -1,6 +1,5 @@
 package io.balsa.raft.storage.file;
 
-import io.balsa.raft.storage.file.StoreInspection.Progress;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.FileManifest;
@@ -40,7 +39,7 @@ final class Examination {
      *
      * @param wholeSnapshots whether to verify the snapshots' contents too
      */
-    Found examine(boolean wholeSnapshots, Progress progress) throws IOException {
+    Found examine(boolean wholeSnapshots, InspectedDisk.Progress progress) throws IOException {
         List<String> files = disk.list();
         long logBytes = disk.sizeOf(files.stream().filter(FileNames::isSegment).toList());
         long snapshotBytes = wholeSnapshots ? snapshots.snapshotBytes(files) : 0;

@@ -8,10 +8,6 @@ import org.jspecify.annotations.Nullable;
 /** Fails every operation on shared files after the first failure, because a repeated sync could falsely succeed. Thread-safe. */
 final class FailureLatch {
 
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
 
     private final Disk disk;
     private volatile @Nullable Throwable failure;
@@ -21,7 +17,7 @@ final class FailureLatch {
     }
 
     /** Runs a step. Only a full disk leaves the store usable. */
-    void run(String action, Step step) {
+    void run(String action, IoStep step) {
         check();
         try {
             step.run();

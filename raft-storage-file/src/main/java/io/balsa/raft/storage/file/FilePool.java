@@ -15,15 +15,10 @@ import java.util.TreeMap;
  */
 final class FilePool {
 
-    /** An operation that the pool's owner carries out. */
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
 
     private final Disk disk;
-    private final Step upgradeFormat;
-    private final Step syncDirectory;
+    private final IoStep upgradeFormat;
+    private final IoStep syncDirectory;
     private volatile boolean used;
     private boolean anySetAside;
 
@@ -32,7 +27,7 @@ final class FilePool {
         this(disk, () -> {}, disk::syncDirectory);
     }
 
-    FilePool(Disk disk, Step upgradeFormat, Step syncDirectory) {
+    FilePool(Disk disk, IoStep upgradeFormat, IoStep syncDirectory) {
         this.disk = disk;
         this.upgradeFormat = upgradeFormat;
         this.syncDirectory = syncDirectory;

@@ -126,13 +126,13 @@ public final class FileStorage implements Storage {
     @Override
     public void append(EntryRun run) {
         OpenStore opened = requireOpen();
-        if (run.firstIndex() > opened.lastIndex() + 1) {
+        if (run.firstIndex() > opened.log().lastIndex() + 1) {
             throw new IllegalArgumentException(
-                    "the log ends at " + opened.lastIndex() + ", so " + run + " would leave a gap");
+                    "the log ends at " + opened.log().lastIndex() + ", so " + run + " would leave a gap");
         }
-        if (run.firstIndex() <= opened.baseIndex()) {
+        if (run.firstIndex() <= opened.log().baseIndex()) {
             throw new IllegalArgumentException(
-                    "the log begins after " + opened.baseIndex() + ", so " + run + " is in the compacted prefix");
+                    "the log begins after " + opened.log().baseIndex() + ", so " + run + " is in the compacted prefix");
         }
         write("the log", store -> store.append(run));
     }
@@ -147,7 +147,7 @@ public final class FileStorage implements Storage {
     public boolean hasRoom() {
         OpenStore opened = requireOpen();
         try {
-            return opened.hasRoom();
+            return opened.log().hasRoom();
         } catch (IOException e) {
             failure = e;
             throw new StorageException("the reserve file in " + disk + " cannot be created: " + IoErrors.reasonOf(e), e);
@@ -164,7 +164,7 @@ public final class FileStorage implements Storage {
     public void checkIntact() {
         OpenStore opened = requireOpen();
         try {
-            opened.checkIntact();
+            opened.watch().check();
         } catch (IOException e) {
             StorageException lost = new StorageException(
                     "the store in " + disk + " was deleted, replaced or made unreadable while in use: " + IoErrors.reasonOf(e),
@@ -186,7 +186,7 @@ public final class FileStorage implements Storage {
 
     @Override
     public void sync() {
-        write("the log", OpenStore::sync);
+        write("the log", store -> store.log().sync());
     }
 
     /**
@@ -198,7 +198,7 @@ public final class FileStorage implements Storage {
     public List<EntryRun> read(long from, long to, int maxBytes) {
         OpenStore opened = requireOpen();
         try {
-            return opened.read(from, to, maxBytes);
+            return opened.log().read(from, to, maxBytes);
         } catch (IOException e) {
             throw new StorageException("the log in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
@@ -250,11 +250,11 @@ public final class FileStorage implements Storage {
     public void compact(long index) {
         OpenStore opened = requireOpen();
         long covered = opened.snapshots().coveredIndex();
-        if (index > covered || index > opened.lastIndex()) {
+        if (index > covered || index > opened.log().lastIndex()) {
             throw new IllegalArgumentException("entries up to " + index + " are still needed: the log ends at "
-                    + opened.lastIndex() + ", and snapshots cover it up to " + covered);
+                    + opened.log().lastIndex() + ", and snapshots cover it up to " + covered);
         }
-        write("the log", store -> store.compact(index));
+        write("the log", store -> store.log().compact(index));
     }
 
     /**
@@ -266,7 +266,7 @@ public final class FileStorage implements Storage {
     public Scrub scrub() {
         OpenStore opened = requireOpen();
         try {
-            return opened.scrub();
+            return opened.scrubber().step();
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage.file;
 
-import io.balsa.raft.storage.file.StoreInspection.Progress;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryRun;
@@ -59,7 +58,7 @@ final class GroupExamination {
                 : List.of();
     }
 
-    StoreReport examine(boolean wholeSnapshots, Progress progress) throws IOException {
+    StoreReport examine(boolean wholeSnapshots, InspectedDisk.Progress progress) throws IOException {
         CatalogImage catalog = readCatalog();
         CatalogEntry group = catalog.requireGroup(disk, id);
         List<String> segments = SharedNames.segments(disk.list()).stream()

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage.file;
 
-import io.balsa.raft.storage.file.StoreInspection.Progress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +12,10 @@ import java.util.function.LongConsumer;
  * A read-only view of a store as the next startup would see it: files that an interrupted creation left under temporary
  * names appear under their final names. Counts the bytes read. Not thread-safe.
  */
-final class InspectedDisk implements Disk {
+final class InspectedDisk implements ReadOnlyDisk {
+
+    /** Receives the bytes read so far and the expected total. */
+ interface Progress { void read(long bytes, long total); }
 
     private final Disk disk;
     private final List<String> unpublished;
@@ -38,10 +40,6 @@ this.inUse = inUse;
         };
     }
 
-    /** The exception for a write during an inspection, which is a bug in this library. */
-    static UnsupportedOperationException refused() {
-        return new UnsupportedOperationException("a store inspection is read-only");
-    }
 
     @Override
     public List<String> list() throws IOException {
@@ -64,33 +62,13 @@ this.inUse = inUse;
 
     @Override
     public Optional<Closeable> lock(String name) {
-        throw refused();
+        throw ReadOnlyDisk.refused();
     }
 
-    @Override
-    public void createDirectory() {
-        throw refused();
-    }
 
-    @Override
-    public DiskFile create(String name) {
-        throw refused();
-    }
 
-    @Override
-    public void rename(String from, String to) {
-        throw refused();
-    }
 
-    @Override
-    public void delete(String name) {
-        throw refused();
-    }
 
-    @Override
-    public void syncDirectory() {
-        throw refused();
-    }
 
     @Override
     public String toString() {
@@ -124,22 +102,22 @@ this.inUse = inUse;
 
         @Override
         public int write(ByteBuffer from, long position) {
-            throw refused();
+            throw ReadOnlyDisk.refused();
         }
 
         @Override
         public void preallocate(long size) {
-            throw refused();
+            throw ReadOnlyDisk.refused();
         }
 
         @Override
         public void force() {
-            throw refused();
+            throw ReadOnlyDisk.refused();
         }
 
         @Override
         public void truncate(long size) {
-            throw refused();
+            throw ReadOnlyDisk.refused();
         }
     }
 

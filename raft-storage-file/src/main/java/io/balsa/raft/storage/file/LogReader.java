@@ -22,19 +22,19 @@ import java.util.TreeSet;
  */
 final class LogReader implements Closeable {
 
-    private static final int MAX_OPEN_FILES = 8;
+    
 
     private final Disk disk;
     private final NodeIdentity identity;
     private final TreeSet<Long> bases = new TreeSet<>();
 
-    // In least-recently-used order.
-    private final Map<Long, DiskFile> openFiles = new LinkedHashMap<>(MAX_OPEN_FILES, 0.75f, true);
+    private final OpenFiles<Long> openFiles;
     private boolean closed;
 
     LogReader(Disk disk, NodeIdentity identity, List<SegmentHeader> segments) {
         this.disk = disk;
         this.identity = identity;
+this.openFiles = new OpenFiles<>(disk, FileNames::segment);
         segments.forEach(segment -> bases.add(segment.base()));
     }
 
@@ -59,14 +59,7 @@ final class LogReader implements Closeable {
     /** Forgets the segments before the one that begins at this global offset. */
     synchronized void dropSegmentsBefore(long base) throws IOException {
         bases.headSet(base).clear();
-        List<Long> dropped =
-                openFiles.keySet().stream().filter(open -> open < base).toList();
-        for (Long open : dropped) {
-            DiskFile file = openFiles.remove(open);
-            if (file != null) {
-                file.close();
-            }
-        }
+        for (long open : openFiles.keys()) { if (open < base) { openFiles.close(open); } }
     }
 
     /** Reads and verifies these ranges of entries. */
@@ -83,8 +76,7 @@ final class LogReader implements Closeable {
         ByteBuffer record = readRecord(range);
         return RecordHeader.decode(record, 0, range.offset(), identity.storeId())
                 .filter(header -> header.length() == range.length())
-                .flatMap(header -> RecordBody.decode(
-                        header, record.slice(RecordHeader.BYTES, record.limit() - RecordHeader.BYTES)))
+                .flatMap(header -> header.runOf(record.slice(RecordHeader.BYTES, record.limit() - RecordHeader.BYTES)))
                 .orElseThrow(() -> corrupt(range));
     }
 
@@ -98,29 +90,13 @@ final class LogReader implements Closeable {
         }
         try {
             ByteBuffer record = ByteBuffer.allocate(RecordHeader.BYTES + range.length());
-            return BadBlocks.read(fileAt(base), record, range.offset() - base);
+            return BadBlocks.read(openFiles.open(base), record, range.offset() - base);
         } catch (IOException e) {
-            DiskFile broken = openFiles.remove(base);
-            if (broken != null) {
-                broken.close();
-            }
+            openFiles.close(base);
             throw e;
         }
     }
 
-    private DiskFile fileAt(long base) throws IOException {
-        DiskFile file = openFiles.get(base);
-        if (file == null) {
-            if (openFiles.size() == MAX_OPEN_FILES) {
-                Iterator<DiskFile> oldest = openFiles.values().iterator();
-                oldest.next().close();
-                oldest.remove();
-            }
-            file = disk.open(FileNames.segment(base));
-            openFiles.put(base, file);
-        }
-        return file;
-    }
 
     private CorruptionException corrupt(RunIndex.Range range) {
         Long base = bases.floor(range.offset());
@@ -135,7 +111,6 @@ final class LogReader implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        Closing.all(openFiles.values());
-        openFiles.clear();
+        openFiles.close();
     }
 }

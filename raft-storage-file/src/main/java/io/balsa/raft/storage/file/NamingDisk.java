@@ -11,15 +11,9 @@ import java.util.Optional;
 /** Adds the file name to a disk's exceptions, because those of a file channel lack it. */
 record NamingDisk(Disk disk) implements Disk {
 
-    private interface Action<T> {
-        T run() throws IOException;
-    }
 
-    private interface Step {
-        void run() throws IOException;
-    }
 
-    private static <T> T naming(String name, Action<T> action) throws IOException {
+    private static <T> T naming(String name, IoCall<T> action) throws IOException {
         try {
             return action.run();
         } catch (IOException e) {
@@ -35,7 +29,7 @@ record NamingDisk(Disk disk) implements Disk {
         return new IOException(name + ": " + (e.getMessage() == null ? e.toString() : reason), e);
     }
 
-    private static void naming(String name, Step step) throws IOException {
+    private static void naming(String name, IoStep step) throws IOException {
         naming(name, () -> {
             step.run();
             return true;

@@ -12,7 +12,7 @@ import java.util.Optional;
  * A directory that is opened for inspection and needs no write permission. Its lock is shared: it keeps nodes out, but
  * allows other inspections.
  */
-record ReadOnlyDirectory(Path directory) implements Disk {
+record ReadOnlyDirectory(Path directory) implements ReadOnlyDisk {
 
     @Override
     public List<String> list() throws IOException {
@@ -34,30 +34,10 @@ record ReadOnlyDirectory(Path directory) implements Disk {
         return FileLocks.tryLock(directory.resolve(name), FileLocks.Mode.SHARED);
     }
 
-    @Override
-    public void createDirectory() {
-        throw InspectedDisk.refused();
-    }
 
-    @Override
-    public DiskFile create(String name) {
-        throw InspectedDisk.refused();
-    }
 
-    @Override
-    public void rename(String from, String to) {
-        throw InspectedDisk.refused();
-    }
 
-    @Override
-    public void delete(String name) {
-        throw InspectedDisk.refused();
-    }
 
-    @Override
-    public void syncDirectory() {
-        throw InspectedDisk.refused();
-    }
 
     @Override
     public String toString() {

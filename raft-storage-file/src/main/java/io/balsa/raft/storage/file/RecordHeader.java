@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -96,4 +97,14 @@ record RecordHeader(
     private static int crcOf(ByteBuffer in, int at, long storeId) {
         return new HeaderChecksum(storeId).of(in.slice(at + CHECKED_FROM, BYTES - CHECKED_FROM));
     }
+
+    /** Decodes this record's body; empty if it is corrupt or does not match this header. */
+    Optional<EntryRun> runOf(ByteBuffer body) {
+        try {
+            return Optional.of(EntryRun.decode(body)).filter(run -> run.checksum() == bodyChecksum);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
 }

@@ -136,7 +136,7 @@ final class Scrubber implements Closeable {
         try {
             while (next - from < STEP_BYTES) {
                 Optional<RecordHeader> header = scan.headerAt(next).filter(intact -> intact.chain() == chain);
-                if (header.isEmpty() || (header.get().kind() == RecordKind.RUN && !isWhole(scan, header.get()))) {
+                if (header.isEmpty() || (header.get().kind() == RecordKind.RUN && scan.runOf(header.get()).isEmpty())) {
                     recordCorruption(scan.name(), scan.positionOf(next), "the log record is corrupt");
                     endSegment();
                     break;
@@ -155,9 +155,6 @@ final class Scrubber implements Closeable {
         return Math.max(1, next - from);
     }
 
-    private static boolean isWhole(SegmentScan scan, RecordHeader header) throws IOException {
-        return scan.runOf(header).isPresent();
-    }
 
     private void endSegment() throws IOException {
         SegmentScan scan = segment;

@@ -115,7 +115,7 @@ final class SegmentScan implements Closeable {
         if (header.kind() != RecordKind.RUN || at + header.recordBytes() > size) {
             return Optional.empty();
         }
-        return RecordBody.decode(header, bytes(at + RecordHeader.BYTES, header.length()));
+        return header.runOf(bytes(at + RecordHeader.BYTES, header.length()));
     }
 
     /**

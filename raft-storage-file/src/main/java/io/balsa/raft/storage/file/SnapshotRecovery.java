@@ -36,10 +36,6 @@ final class SnapshotRecovery {
         this.identity = identity;
     }
 
-    /** Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. */
-    void find(List<String> files) throws IOException {
-        find(files, 0);
-    }
 
     /**
      * Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. Of a snapshot at or

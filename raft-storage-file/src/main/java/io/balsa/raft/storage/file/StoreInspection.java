@@ -194,10 +194,10 @@ public final class StoreInspection implements AutoCloseable {
     private StoreReport examine(boolean wholeSnapshots, Progress progress) {
         Objects.requireNonNull(progress, "progress");
         if (group.isPresent()) {
-            return reading(() -> group.get().examine(wholeSnapshots, progress));
+            return reading(() -> group.get().examine(wholeSnapshots, progress::read));
         }
         Examination.Found result =
-                reading(() -> new Examination(disk, identity).examine(wholeSnapshots, progress));
+                reading(() -> new Examination(disk, identity).examine(wholeSnapshots, progress::read));
         found = result;
         return result.report();
     }
@@ -282,18 +282,15 @@ public final class StoreInspection implements AutoCloseable {
      */
     public SnapshotSource openSnapshot(LogPosition last) {
         Objects.requireNonNull(last, "last");
-        disk.reportTo(Progress.NONE, 0);
+        disk.reportTo((bytes, total) -> {}, 0);
         return reading(() -> StoredSnapshot.open(
                 group.map(GroupExamination::directory).orElse(disk), FileNames.snapshot(last), identity()));
     }
 
-    private interface Reading<T> {
-        T read() throws IOException;
-    }
 
-    private <T> T reading(Reading<T> reading) {
+    private <T> T reading(IoCall<T> reading) {
         try {
-            return reading.read();
+            return reading.run();
         } catch (IOException e) {
             throw new StorageException(
                     "the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e)

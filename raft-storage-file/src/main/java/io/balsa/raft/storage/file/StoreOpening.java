@@ -123,7 +123,8 @@ final class StoreOpening {
         Snapshots kept = new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
         open.push(kept);
         Scrubber scrubber = new Scrubber(disk, identity, stored, kept, settings.scrubBytesPerSecond());
-        return new OpenStore(new OpenStore.Opened(state, recovery, scrubber), hardState, stored, kept, watch, open);
+        open.push(scrubber);
+return new OpenStore(state, recovery, hardState, stored, kept, scrubber, watch, open);
     }
 
     /**

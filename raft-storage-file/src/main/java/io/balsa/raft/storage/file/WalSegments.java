@@ -20,22 +20,21 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class WalSegments implements Closeable {
 
-    private static final int MAX_OPEN_FILES = 8;
+    
 
     /** A finished segment, and the start of the one after it. */
     record Sealed(int number, long bytes, WalMark next) {}
 
-    private final Disk disk;
     private final long storeId;
     private final NavigableMap<Integer, Sealed> sealed = new ConcurrentSkipListMap<>();
     private final Map<Integer, AtomicLong> liveBytes = new ConcurrentHashMap<>();
     private final Map<Long, EntryRun> staged = new ConcurrentHashMap<>();
-    private final Map<Integer, DiskFile> handles = new LinkedHashMap<>(MAX_OPEN_FILES, 0.75f, true);
+    private final OpenFiles<Integer> handles;
     private final AtomicInteger corruptThrough = new AtomicInteger(-1);
     private int firstSegment;
 
     WalSegments(Disk disk, long storeId) {
-        this.disk = disk;
+        this.handles = new OpenFiles<>(disk, SharedNames::segment);
         this.storeId = storeId;
     }
 
@@ -108,44 +107,26 @@ final class WalSegments implements Closeable {
         }
         try {
             ByteBuffer record = ByteBuffer.allocate(WalHeader.BYTES + run.length());
-            return BadBlocks.read(handle(run.segment()), record, WalMark.positionOf(run.offset()));
+            return BadBlocks.read(handles.open(run.segment()), record, WalMark.positionOf(run.offset()));
         } catch (IOException e) {
-            Closing.after(e, () -> closeHandle(run.segment())); // an interrupt has closed the channel
+            Closing.after(e, () -> handles.close(run.segment())); // an interrupt has closed the channel
             throw e;
         }
     }
 
-    private DiskFile handle(int segment) throws IOException {
-        DiskFile file = handles.get(segment);
-        if (file == null) {
-            if (handles.size() == MAX_OPEN_FILES) {
-                closeHandle(handles.keySet().iterator().next());
-            }
-            file = disk.open(SharedNames.segment(segment));
-            handles.put(segment, file);
-        }
-        return file;
-    }
 
-    private void closeHandle(int segment) throws IOException {
-        DiskFile file = handles.remove(segment);
-        if (file != null) {
-            file.close();
-        }
-    }
 
     /** Forgets the oldest segment, after any read in progress. */
     synchronized void retire(int segment) throws IOException {
         firstSegment = segment + 1;
         sealed.remove(segment);
         liveBytes.remove(segment);
-        closeHandle(segment);
+        handles.close(segment);
     }
 
     @Override
     public synchronized void close() throws IOException {
         firstSegment = Integer.MAX_VALUE;
-        Closing.all(handles.values());
-        handles.clear();
+        handles.close();
     }
 }

@@ -56,7 +56,7 @@ final class WalSpace {
     }
 
     /** Runs an allocation for a record of this kind, releasing held space until it succeeds. */
-    void allocate(int kind, FailureLatch.Step allocation) throws IOException {
+    void allocate(int kind, IoStep allocation) throws IOException {
         while (true) {
             try {
                 allocation.run();

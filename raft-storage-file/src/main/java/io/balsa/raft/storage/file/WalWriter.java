@@ -294,7 +294,7 @@ final class WalWriter implements Closeable {
         });
     }
 
-    private synchronized void locked(FailureLatch.Step step) {
+    private synchronized void locked(IoStep step) {
         parts.latch().run(WRITE, step);
     }
 
