@@ -9,6 +9,8 @@ import static io.balsa.raft.storage.file.Samples.runOfSize;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.take;
+import static io.balsa.raft.storage.file.Stores.repairingStorage;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -30,16 +32,7 @@ class CompactionTest {
     @TempDir
     Path directory;
 
-    private static FileStorage storageOn(Disk disk) {
-        return FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES).build();
-    }
 
-    private static void take(FileStorage storage, LogPosition last) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
-            sink.write(contents(last, 100));
-            sink.commit();
-        }
-    }
 
     private static void install(FileStorage storage, LogPosition last) {
         SnapshotInfo snapshot = announced(last, 100);
@@ -59,14 +52,14 @@ class CompactionTest {
     @DisplayName("keeps few files, and closes the deleted ones")
     void staysSmall() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         for (int i = 1; i <= 1000; i++) {
             storage.append(runOfSize(i, 1, 1000));
             if (i % 20 == 0) {
                 storage.sync();
                 assertThat(entries(storage, i - 5, i)).hasSize(6);
-                take(storage, new LogPosition(i, 1));
+                take(storage, new LogPosition(i, 1), 100);
                 storage.compact(i - 10);
             }
             assertThat(disk.list()).hasSizeLessThan(20);
@@ -75,7 +68,7 @@ class CompactionTest {
 
         storage.close();
         assertThat(disk.openFiles()).isZero();
-        StoredState state = open(storageOn(disk));
+        StoredState state = open(repairingStorage(disk));
         assertThat(state.last()).isEqualTo(new LogPosition(1000, 1));
         assertThat(state.base().index()).isBetween(980L, 990L);
     }
@@ -84,13 +77,13 @@ class CompactionTest {
     @DisplayName("keeps the active segment and every segment with a needed entry")
     void keepsNeededSegments() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.append(run(1, 1, "a", "b", "c"));
         storage.append(runOfSize(4, 1, 3800));
         storage.append(runOfSize(5, 1, 3800));
         storage.sync();
-        take(storage, new LogPosition(5, 1));
+        take(storage, new LogPosition(5, 1), 100);
         assertThat(segments(disk)).hasSize(3);
 
         storage.compact(2);
@@ -108,13 +101,13 @@ class CompactionTest {
     @DisplayName("removes segments oldest first, each durably, and keeps two for reuse")
     void removesOldestFirst() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         for (int i = 1; i <= 5; i++) {
             storage.append(runOfSize(i, 1, 3800));
         }
         storage.sync();
-        take(storage, new LogPosition(5, 1));
+        take(storage, new LogPosition(5, 1), 100);
         List<String> before = segments(disk).stream().sorted().toList();
         int operations = disk.trace().size();
 
@@ -135,18 +128,18 @@ class CompactionTest {
     @DisplayName("moves its base forward if the base entry was replaced")
     void movesAReplacedBase() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.append(run(1, 1, "a", "b", "c"));
         storage.append(runOfSize(4, 1, 3600));
         storage.append(runOfSize(5, 1, 3600));
         storage.append(run(4, 2, "replaces", "what the segment begins after", "and more"));
         storage.sync();
-        take(storage, new LogPosition(5, 2));
+        take(storage, new LogPosition(5, 2), 100);
         storage.compact(5);
         storage.close();
 
-        storage = storageOn(disk);
+        storage = repairingStorage(disk);
         StoredState state = open(storage);
 
         assertThat(state.base()).isEqualTo(new LogPosition(4, 2));
@@ -159,7 +152,7 @@ class CompactionTest {
     @DisplayName("reopens without corruption after a snapshot replaced a longer log")
     void reopensAfterAnInstall() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         for (int i = 1; i <= 9; i++) {
             storage.append(runOfSize(i, 1, 3800));
@@ -171,7 +164,7 @@ class CompactionTest {
         assertThat(segments(disk)).as("the old segments are gone").hasSize(1);
         storage.append(run(6, 2, "new"));
         storage.close();
-        StoredState state = open(storageOn(disk));
+        StoredState state = open(repairingStorage(disk));
         assertThat(state.base()).isEqualTo(new LogPosition(5, 2));
         assertThat(state.last()).isEqualTo(new LogPosition(6, 2));
     }
@@ -179,7 +172,7 @@ class CompactionTest {
     @Test
     @DisplayName("gives a concurrent reader the entries, or reports that they were compacted")
     void servesConcurrentReads() throws ExecutionException, InterruptedException {
-        FileStorage storage = storageOn(new NioDisk(directory.resolve("busy")));
+        FileStorage storage = repairingStorage(new NioDisk(directory.resolve("busy")));
         open(storage);
         storage.append(run(1, 1, "1"));
         AtomicLong wanted = new AtomicLong(1);
@@ -190,7 +183,7 @@ class CompactionTest {
             wanted.set(i - i % 50);
             if (i % 50 == 0) {
                 storage.sync();
-                take(storage, new LogPosition(i, 1));
+                take(storage, new LogPosition(i, 1), 100);
                 storage.compact(i - 1);
             }
         }
@@ -222,7 +215,7 @@ class CompactionTest {
     @Test
     @DisplayName("names its first entry when a read asks for an earlier one")
     void refusesAReadBelowItsStart() {
-        FileStorage storage = storageOn(new FaultyDisk());
+        FileStorage storage = repairingStorage(new FaultyDisk());
         open(storage);
         install(storage, new LogPosition(100, 3));
 

@@ -9,6 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import static io.balsa.raft.storage.file.Stores.flip;
+import static io.balsa.raft.storage.file.Stores.corruptionOf;
+import static io.balsa.raft.storage.file.Stores.recordBytes;
+import static io.balsa.raft.storage.file.Stores.secondSegment;
+import static io.balsa.raft.storage.file.Stores.closedStore;
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.FaultyDisk.Crash;
@@ -25,19 +31,11 @@ class CorruptionTest {
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final int FIRST_RECORD = SegmentHeader.BYTES;
 
-    private static FaultyDisk closedStore() {
-        FaultyDisk disk = new FaultyDisk();
-        new Workload(disk).script();
-        return disk;
-    }
 
     /** A store with five entries in three batches, each of one run, that crashed after the last sync. */
     private static FaultyDisk crashedStore() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = FileStorage.builder(disk)
-                .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(false)
-                .build();
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -49,22 +47,8 @@ class CorruptionTest {
         return disk.crash(Crash.LOSE_ALL, new Random(0));
     }
 
-    private static long recordBytes(int firstIndex, String... payloads) {
-        return RecordHeader.recordBytes(run(firstIndex, 1, payloads).sizeBytes());
-    }
 
-    private static void flip(FaultyDisk disk, String file, long position) {
-        disk.bytes(file)[(int) position] ^= 0x10;
-        disk.replace(file, disk.bytes(file));
-    }
 
-    private static CorruptionException corruptionOf(FaultyDisk disk) {
-        FaultyDisk untouched = disk.copy();
-        CorruptionException e = catchThrowableOfType(CorruptionException.class, () -> contentsOf(disk));
-        assertThat(e).as("damage is reported").isNotNull();
-        assertThat(disk.contents()).as("nothing is changed").isEqualTo(untouched.contents());
-        return e;
-    }
 
     @Test
     @DisplayName("reports any missing file after a clean close")
@@ -96,14 +80,6 @@ class CorruptionTest {
         }
     }
 
-    private static String secondSegment(FaultyDisk disk) {
-        return disk.list().stream()
-                .filter(FileNames::isSegment)
-                .sorted()
-                .skip(1)
-                .findFirst()
-                .orElseThrow();
-    }
 
     private static byte[] noise(Random random) {
         byte[] noise = new byte[512];

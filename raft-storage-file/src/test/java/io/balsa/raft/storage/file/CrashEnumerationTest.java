@@ -8,6 +8,9 @@ import static io.balsa.raft.storage.file.Samples.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.isCut;
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
+import static io.balsa.raft.storage.file.Stores.repairingStorage;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
@@ -84,9 +87,7 @@ class CrashEnumerationTest {
     @DisplayName("lets an interrupted transfer resume and yield the announced snapshot")
     void everyOperationOfATransfer(Crash mode) {
         enumerate(FaultyDisk::new, Workload::snapshots, mode, (workload, crashed) -> {
-            FileStorage storage = FileStorage.builder(crashed)
-                    .segmentBytes(Workload.SEGMENT_BYTES)
-                    .build();
+            FileStorage storage = repairingStorage(crashed);
             open(storage);
             try (SnapshotSink sink = storage.receiveSnapshot(Workload.INTERRUPTED)) {
                 LogPosition last = Workload.INTERRUPTED.last();
@@ -207,14 +208,6 @@ class CrashEnumerationTest {
         return operation - 1;
     }
 
-    private static boolean isCut(Runnable script) {
-        try {
-            script.run();
-            return false;
-        } catch (PowerCut e) {
-            return true;
-        }
-    }
 
     private void recoverAndAppend(Workload workload, FaultyDisk crashed) {
         recoveries += 4;
@@ -232,10 +225,7 @@ class CrashEnumerationTest {
         assertThat(contentsOf(again)).as("the recovered state is durable").isEqualTo(found);
 
         FaultyDisk next = again.crash(Crash.LOSE_ALL, new Random(0));
-        FileStorage storage = FileStorage.builder(next)
-                .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(false)
-                .build();
+        FileStorage storage = refusingStorage(next);
         StoredState state = open(storage);
         storage.append(run(state.last().index() + 1, 9, "after the crash"));
         storage.sync();

@@ -6,6 +6,8 @@ import static io.balsa.raft.storage.file.Samples.open;
 import static io.balsa.raft.storage.file.Samples.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
+import static io.balsa.raft.storage.file.Stores.repairingStorage;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
@@ -101,7 +103,7 @@ class ExhaustiveCorruptionTest {
 
     private static Sample notClosed(String name, Workload script, FaultyDisk closed) {
         FaultyDisk disk = closed.copy();
-        FileStorage storage = storage(disk, false);
+        FileStorage storage = refusingStorage(disk);
         LogPosition last = open(storage).last();
         storage.append(run(last.index() + 1, last.term(), "the", "last"));
         storage.append(run(last.index() + 3, last.term(), "batch"));
@@ -110,12 +112,6 @@ class ExhaustiveCorruptionTest {
         return new Sample(name, script, crashed, contentsOf(crashed.copy()), Optional.of(contentsOf(closed.copy())));
     }
 
-    private static FileStorage storage(FaultyDisk disk, boolean repairs) {
-        return FileStorage.builder(disk)
-                .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(repairs)
-                .build();
-    }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("samples")
@@ -190,7 +186,7 @@ class ExhaustiveCorruptionTest {
      * state.
      */
     private static void withRepair(Sample sample, Counts counts, FaultyDisk disk, String what) {
-        FileStorage storage = storage(disk, true);
+        FileStorage storage = repairingStorage(disk);
         StoredState found;
         try {
             found = open(storage);
@@ -217,6 +213,6 @@ class ExhaustiveCorruptionTest {
             counts.unknown += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
         }
         FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));
-        assertThat(open(storage(again, true))).as("twice, " + what).isEqualTo(found);
+        assertThat(open(repairingStorage(again))).as("twice, " + what).isEqualTo(found);
     }
 }

@@ -41,7 +41,9 @@ final class FaultyDisk implements Disk {
         private static final long serialVersionUID = 1L;
     }
 
-    private TreeMap<String, Inode> durableNames = new TreeMap<>();
+    private static final String NO_SPACE = "No space left on device";
+
+private TreeMap<String, Inode> durableNames = new TreeMap<>();
     private TreeMap<String, Inode> names = new TreeMap<>();
     private List<Change> pending = new ArrayList<>();
     private final Set<String> locked = new HashSet<>();
@@ -54,6 +56,7 @@ final class FaultyDisk implements Disk {
     private int openFiles;
     private int mostOpenFiles;
     private long zerosWritten;
+private long capacity = Long.MAX_VALUE;
 
     /** Cuts the power before this operation, counted from 0, becomes durable or returns. */
     FaultyDisk cutPowerAt(int operation) {
@@ -77,6 +80,19 @@ final class FaultyDisk implements Disk {
     FaultyDisk ignoringDirectorySync() {
         directorySyncIgnored = true;
         return this;
+    }
+
+    /** Limits the free space. As on a real disk, a write that does not fit is carried out in part and then fails. */
+    void leave(long bytes) {
+        capacity = usedBytes() + bytes;
+    }
+
+    void removeSpaceLimit() {
+        capacity = Long.MAX_VALUE;
+    }
+
+    private long usedBytes() {
+        return names.values().stream().mapToLong(inode -> inode.visible.length).sum();
     }
 
     /** The modifying operations and syncs so far. */
@@ -293,7 +309,9 @@ final class FaultyDisk implements Disk {
 
         @Override
         public int write(ByteBuffer from, long position) throws IOException {
-            byte[] bytes = new byte[from.remaining()];
+            int length = (int) (fitting(position + from.remaining()) - position);
+if (length <= 0 && from.hasRemaining()) { throw new IOException(NO_SPACE); }
+byte[] bytes = new byte[length];
             from.get(bytes);
             change("write " + bytes.length + " to " + name, Change.ofContents(inode, bytes, position));
             return bytes.length;
@@ -301,10 +319,15 @@ final class FaultyDisk implements Disk {
 
         @Override
         public void preallocate(long size) throws IOException {
-            int missing = (int) Math.max(0, size - inode.visible.length);
+            long fitting = fitting(size);
+int missing = (int) Math.max(0, fitting - inode.visible.length);
             zerosWritten += missing;
             change("preallocate " + name, Change.ofContents(inode, new byte[missing], inode.visible.length));
-        }
+if (fitting < size) { throw new IOException(NO_SPACE); }
+}
+
+        /** How much of this file size the free space allows. */
+private long fitting(long size) { return capacity == Long.MAX_VALUE ? size : Math.min(size, size() + Math.max(0, capacity - usedBytes())); }
 
         @Override
         public void force() throws IOException {

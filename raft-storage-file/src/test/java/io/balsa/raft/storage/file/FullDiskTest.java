@@ -27,8 +27,7 @@ class FullDiskTest {
     private static final int SEGMENT = 16 * 1024;
     private static final int RUN = 1000;
 
-    private final FaultyDisk files = new FaultyDisk();
-    private final FullDisk disk = new FullDisk(files);
+    private final FaultyDisk disk = new FaultyDisk();
     private FileStorage storage = started();
 
     private FileStorage started() {
@@ -62,7 +61,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("refuses a run without writing any of it, and accepts it once space is free")
-    void refusesARunUntilSpaceIsFree() throws IOException {
+    void refusesARunUntilSpaceIsFree() {
         disk.leave(0);
         long last = fill(1);
         assertThat(last).isPositive();
@@ -70,7 +69,7 @@ class FullDiskTest {
         assertThat(fill(last + 1)).as("the last index after a retry").isEqualTo(last);
         assertThat(storage.read(last, last + 1, 1 << 20)).hasSize(1);
 
-        disk.clear();
+        disk.removeSpaceLimit();
         storage.append(runOfSize(last + 1, 1, RUN));
         storage.sync();
 
@@ -80,7 +79,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("reports the full disk while its reserve still has space for writes in flight")
-    void reportsTheFullDiskEarly() throws IOException {
+    void reportsTheFullDiskEarly() {
         assertThat(storage.hasRoom()).isTrue();
         disk.leave(0);
         long taken = 0;
@@ -92,14 +91,14 @@ class FullDiskTest {
 
         assertThat(last - taken).as("entries written to the reserve's space").isGreaterThan(SEGMENT / RUN / 2);
         assertThat(storage.hasRoom()).isFalse();
-        disk.clear();
+        disk.removeSpaceLimit();
         assertThat(storage.hasRoom()).isTrue();
         assertThat(entries(reopened(), last)).hasSize((int) last);
     }
 
     @Test
     @DisplayName("still stores term and vote, and closes cleanly")
-    void storesTermAndVote() throws IOException {
+    void storesTermAndVote() {
         storage.writeHardState(voted(1, 1));
         disk.leave(0);
         long last = fill(1);
@@ -115,18 +114,18 @@ class FullDiskTest {
     }
 
     /** Fills a segment, then reopens the storage, so that the CLOSED record takes the segment's last bytes. */
-    private void fillSegmentExactly() throws IOException {
+    private void fillSegmentExactly() {
         int rest = SEGMENT - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one more record
         int header = runOfSize(1, 1, 0).sizeBytes();
         storage.append(runOfSize(1, 1, rest - header));
         storage.sync();
-        assertThat(files.list()).filteredOn(name -> name.endsWith(".seg")).hasSize(1);
+        assertThat(disk.list()).filteredOn(name -> name.endsWith(".seg")).hasSize(1);
         reopened();
     }
 
     @Test
     @DisplayName("stays usable after reopening with a segment that has no space for another record")
-    void reopensWithAFullSegment() throws IOException {
+    void reopensWithAFullSegment() {
         fillSegmentExactly();
         SnapshotInfo snapshot = announced(new LogPosition(99, 1), 100);
         try (SnapshotSink sink = storage.receiveSnapshot(snapshot)) {
@@ -141,7 +140,7 @@ class FullDiskTest {
         storage.sync();
         assertThat(entries(storage, 1)).hasSize(1);
 
-        disk.clear();
+        disk.removeSpaceLimit();
         storage.installSnapshot(snapshot);
         storage.append(runOfSize(100, 3, RUN));
         storage.sync();
@@ -150,7 +149,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("reports that it cannot record a clean close, and loses nothing")
-    void reportsAFailedClose() throws IOException {
+    void reportsAFailedClose() {
         fillSegmentExactly();
         storage.writeHardState(voted(5, 1));
         disk.leave(0);
@@ -166,14 +165,14 @@ class FullDiskTest {
 
     @Test
     @DisplayName("truncates nothing for a refused run, and accepts that run once space is free")
-    void replacesAfterwards() throws IOException {
+    void replacesAfterwards() {
         disk.leave(0);
         long last = fill(1);
         assertThatThrownBy(() -> storage.append(runOfSize(last, 2, 8 * SEGMENT)))
                 .isInstanceOf(StorageFullException.class);
         assertThat(entries(storage, last)).hasSize((int) last);
 
-        disk.clear();
+        disk.removeSpaceLimit();
         storage.append(runOfSize(last, 2, 8 * SEGMENT));
         storage.sync();
 
@@ -182,25 +181,25 @@ class FullDiskTest {
 
     @Test
     @DisplayName("deletes a segment that did not fit, and deletes its reserve on close")
-    void leavesNothingBehind() throws IOException {
+    void leavesNothingBehind() {
         assertThat(storage.hasRoom()).isTrue();
         disk.leave(100);
         fill(1);
-        assertThat(files.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
 
-        disk.clear();
+        disk.removeSpaceLimit();
         assertThat(storage.hasRoom()).isTrue();
-        assertThat(files.list()).contains(FileNames.RESERVE);
+        assertThat(disk.list()).contains(FileNames.RESERVE);
         storage.close();
 
-        assertThat(files.list()).doesNotContain(FileNames.RESERVE);
+        assertThat(disk.list()).doesNotContain(FileNames.RESERVE);
     }
 
     @Test
     @DisplayName("deletes the reserve that a crash left behind")
-    void deletesTheReserveAfterACrash() throws IOException {
+    void deletesTheReserveAfterACrash() {
         assertThat(storage.hasRoom()).isTrue();
-        FaultyDisk crashed = files.crash(FaultyDisk.Crash.KEEP_ALL, Samples.seededRandom(1));
+        FaultyDisk crashed = disk.crash(FaultyDisk.Crash.KEEP_ALL, Samples.seededRandom(1));
         assertThat(crashed.list()).contains(FileNames.RESERVE);
 
         FileStorage next = FileStorage.builder(crashed).segmentBytes(SEGMENT).build();
@@ -211,7 +210,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("stays usable after a failed snapshot, and takes it once space is free")
-    void failsToTakeASnapshot() throws IOException {
+    void failsToTakeASnapshot() {
         disk.leave(0);
         long last = fill(1);
         LogPosition position = new LogPosition(last, 1);
@@ -227,7 +226,7 @@ class FullDiskTest {
         storage.writeHardState(voted(9, 1));
         storage.sync();
 
-        disk.clear();
+        disk.removeSpaceLimit();
         try (SnapshotSink sink = storage.beginSnapshot(position, 0, membership)) {
             sink.write(contents(position, 200_000));
             sink.commit();
@@ -240,12 +239,12 @@ class FullDiskTest {
     @Test
     @DisplayName("distinguishes a full disk from other I/O errors by the message")
     void recognisesAFullDisk() {
-        assertThat(files.isFull(new IOException("log-1: x", new IOException("No space left on device"))))
+        assertThat(disk.isFull(new IOException("log-1: x", new IOException("No space left on device"))))
                 .isTrue();
-        assertThat(files.isFull(new IOException("Disk quota exceeded"))).isTrue();
-        assertThat(files.isFull(new IOException("There is not enough space on the disk")))
+        assertThat(disk.isFull(new IOException("Disk quota exceeded"))).isTrue();
+        assertThat(disk.isFull(new IOException("There is not enough space on the disk")))
                 .isTrue();
-        assertThat(files.isFull(new IOException("Input/output error"))).isFalse();
-        assertThat(files.isFull(new IOException())).isFalse();
+        assertThat(disk.isFull(new IOException("Input/output error"))).isFalse();
+        assertThat(disk.isFull(new IOException())).isFalse();
     }
 }

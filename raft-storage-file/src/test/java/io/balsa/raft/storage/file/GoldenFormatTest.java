@@ -8,6 +8,10 @@ import static io.balsa.raft.storage.file.Samples.run;
 import static io.balsa.raft.storage.file.Samples.voted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static io.balsa.raft.storage.file.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.GoldenFiles.assertGolden;
+import static io.balsa.raft.storage.file.GoldenFiles.golden;
+import static io.balsa.raft.storage.file.GoldenFiles.bytesOf;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -41,14 +45,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("The storage format")
 class GoldenFormatTest {
 
-    private static final int LINE_BYTES = 32;
+    
     private static final int CHECKSUM = 0xabb4b0c4;
     private static final String SNAPSHOT = "snapshot-0000000000000003-0000000000000002.snap";
 
     private static FaultyDisk sample() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage =
-                FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES).build();
+                repairingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "bc", ""));
@@ -83,17 +87,6 @@ class GoldenFormatTest {
         assertGolden(file, sample().bytes(file));
     }
 
-    static void assertGolden(String file, byte[] bytes) throws IOException {
-        String written = hexOf(bytes);
-        if (Boolean.getBoolean("golden.rewrite")) {
-            Files.writeString(
-                    Files.createDirectories(Path.of("src/test/resources/golden"))
-                            .resolve(file + ".hex"),
-                    written);
-        }
-
-        assertThat(written).isEqualTo(golden(file));
-    }
 
     @Test
     @DisplayName("is read from the golden files")
@@ -150,35 +143,6 @@ class GoldenFormatTest {
         assertThat(open(FileStorage.on(written.copy())).snapshot()).hasValue(info);
     }
 
-    static String golden(String file) {
-        String name = "/golden/" + file + ".hex";
-        try (InputStream in = Objects.requireNonNull(GoldenFormatTest.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
-    /** Formats the bytes as lines of an offset and 32 bytes in hexadecimal. Lines of zeros are omitted. */
-    static String hexOf(byte[] bytes) {
-        StringBuilder text = new StringBuilder();
-        for (int at = 0; at < bytes.length; at += LINE_BYTES) {
-            byte[] line = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + LINE_BYTES));
-            if (!Arrays.equals(line, new byte[line.length])) {
-                text.append(String.format("%04x  %s\n", at, HexFormat.of().formatHex(line)));
-            }
-        }
-        return text.append(String.format("%04x  end\n", bytes.length)).toString();
-    }
 
-    static byte[] bytesOf(String hex) {
-        byte[] bytes = new byte[0];
-        for (String line : hex.lines().toList()) {
-            int at = Integer.parseInt(line, 0, 4, 16);
-            byte[] part = line.endsWith("end") ? new byte[0] : HexFormat.of().parseHex(line.substring(6));
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length, at + part.length));
-            System.arraycopy(part, 0, bytes, at, part.length);
-        }
-        return bytes;
-    }
 }

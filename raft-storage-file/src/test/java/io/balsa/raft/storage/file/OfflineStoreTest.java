@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.isCut;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.DamagedSnapshotException;
@@ -52,14 +53,6 @@ class OfflineStoreTest {
         return new ByteArrayInputStream(contents(LAST, 100_000).array());
     }
 
-    private static boolean isCut(Runnable action) {
-        try {
-            action.run();
-            return false;
-        } catch (PowerCut e) {
-            return true;
-        }
-    }
 
     @Test
     @DisplayName("seeds a store from an exported snapshot, and its log continues after that")

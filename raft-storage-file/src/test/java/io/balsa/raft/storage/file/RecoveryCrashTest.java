@@ -6,6 +6,7 @@ import static io.balsa.raft.storage.file.Samples.open;
 import static io.balsa.raft.storage.file.Samples.voted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static io.balsa.raft.storage.file.Stores.isCut;
 import io.balsa.raft.storage.file.FaultyDisk.Crash;
 import io.balsa.raft.storage.file.FaultyDisk.PowerCut;
 import io.balsa.raft.storage.file.Samples.Contents;
@@ -147,12 +148,4 @@ class RecoveryCrashTest {
         return found;
     }
 
-    private static boolean isCut(Runnable script) {
-        try {
-            script.run();
-            return false;
-        } catch (PowerCut e) {
-            return true;
-        }
-    }
 }

@@ -7,6 +7,11 @@ import static io.balsa.raft.storage.file.Samples.runOfSize;
 import static io.balsa.raft.storage.file.Samples.voted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static io.balsa.raft.storage.file.Stores.flip;
+import static io.balsa.raft.storage.file.Stores.isCut;
+import static io.balsa.raft.storage.file.Stores.recordBytes;
+import static io.balsa.raft.storage.file.Stores.take;
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.file.FaultyDisk.Crash;
@@ -31,15 +36,9 @@ class RecoveryTest {
         return new Recovery(true, false, false, 1, 0, new Tail(0, 0, 0), 0, 0, Snapshots.NONE, Optional.empty());
     }
 
-    private static FileStorage storageOn(FaultyDisk disk) {
-        return FileStorage.builder(disk)
-                .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(false)
-                .build();
-    }
 
     private static Recovery recoveryOf(FaultyDisk disk) {
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         Recovery recovery = storage.recovery().orElseThrow();
         storage.close();
@@ -49,7 +48,7 @@ class RecoveryTest {
     /** A store with a vote and two batches, of one and of two runs, that is still open. */
     private static FaultyDisk twoBatches() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -60,19 +59,12 @@ class RecoveryTest {
         return disk;
     }
 
-    private static long recordBytes(int firstIndex, String... payloads) {
-        return RecordHeader.recordBytes(run(firstIndex, 1, payloads).sizeBytes());
-    }
 
-    private static void flip(FaultyDisk disk, String file, long position) {
-        disk.bytes(file)[(int) position] ^= 0x10;
-        disk.replace(file, disk.bytes(file));
-    }
 
     @Test
     @DisplayName("is available once the store is open, and after it is closed")
     void isAvailableOnceOpen() {
-        FileStorage storage = storageOn(new FaultyDisk());
+        FileStorage storage = refusingStorage(new FaultyDisk());
         assertThat(storage.recovery()).isEmpty();
 
         open(storage);
@@ -86,7 +78,7 @@ class RecoveryTest {
     @DisplayName("shows no cleanup after a clean close")
     void nothingAfterAClose() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         storage.append(run(1, 1, "a"));
         storage.append(runOfSize(2, 1, 4000));
@@ -141,7 +133,7 @@ class RecoveryTest {
     @DisplayName("shows a corrupt hard-state slot")
     void slotLost() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.close();
@@ -151,20 +143,15 @@ class RecoveryTest {
         assertThat(recoveryOf(disk).slotLost()).as("the slot was repaired").isFalse();
     }
 
-    private static void take(FileStorage storage, LogPosition last) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
-            sink.commit();
-        }
-    }
 
     @Test
     @DisplayName("shows the newest snapshot, and the corrupt and partial ones")
     void snapshots() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
-        take(storage, new LogPosition(2, 1));
-        take(storage, new LogPosition(4, 1));
+        take(storage, new LogPosition(2, 1), 0);
+        take(storage, new LogPosition(4, 1), 0);
         storage.receiveSnapshot(Samples.announced(new LogPosition(9, 1), 10)).close();
         storage.close();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 100);
@@ -186,7 +173,7 @@ class RecoveryTest {
     @DisplayName("shows a log that restarted after a snapshot, and the deletion of an older partial snapshot")
     void logRestarted() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         LogPosition last = new LogPosition(9, 2);
         try (SnapshotSink sink = storage.receiveSnapshot(Samples.announced(last, 10))) {
@@ -264,12 +251,4 @@ class RecoveryTest {
         }
     }
 
-    private static boolean isCut(Runnable script) {
-        try {
-            script.run();
-            return false;
-        } catch (PowerCut e) {
-            return true;
-        }
-    }
 }

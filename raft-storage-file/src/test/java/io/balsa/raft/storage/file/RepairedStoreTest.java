@@ -13,6 +13,9 @@ import static io.balsa.raft.storage.file.Samples.voted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.flip;
+import static io.balsa.raft.storage.file.Stores.secondSegment;
+import static io.balsa.raft.storage.file.Stores.repairingStorage;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.LogEntry;
@@ -41,7 +44,7 @@ class RepairedStoreTest {
     /** A cleanly closed store with nine entries in two segments, and a vote in term 2. */
     private static FaultyDisk store() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -59,14 +62,7 @@ class RepairedStoreTest {
         return disk;
     }
 
-    private static FileStorage storage(FaultyDisk disk) {
-        return FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES).build();
-    }
 
-    private static void flip(FaultyDisk disk, String file, long position) {
-        disk.bytes(file)[(int) position] ^= 0x10;
-        disk.replace(file, disk.bytes(file));
-    }
 
     private static long runAt(int... sizes) {
         long at = SegmentHeader.BYTES;
@@ -80,16 +76,9 @@ class RepairedStoreTest {
         return run(first, 1, payloads).sizeBytes();
     }
 
-    private static String secondSegment(FaultyDisk disk) {
-        return disk.list().stream()
-                .filter(FileNames::isSegment)
-                .sorted()
-                .toList()
-                .get(1);
-    }
 
     private static List<LogEntry> allEntries() {
-        FileStorage storage = storage(store());
+        FileStorage storage = repairingStorage(store());
         open(storage);
         return entries(storage, LAST.index());
     }
@@ -103,7 +92,7 @@ class RepairedStoreTest {
     void recordsItsFormerEnd() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
 
         StoredState found = open(storage);
 
@@ -139,13 +128,13 @@ class RepairedStoreTest {
         FaultyDisk disk = store();
         byte[] before = disk.bytes(FIRST_SEGMENT).clone();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.append(runOfSize(3, 1, 2000));
         storage.sync();
         storage.close();
 
-        FileStorage again = storage(disk);
+        FileStorage again = repairingStorage(disk);
         StoredState between = open(again);
         assertThat(between.last()).isEqualTo(new LogPosition(3, 1));
         assertThat(between.promised()).isEqualTo(LAST);
@@ -158,7 +147,7 @@ class RepairedStoreTest {
         again.sync();
         again.close();
 
-        FileStorage whole = storage(disk);
+        FileStorage whole = repairingStorage(disk);
         StoredState repaired = open(whole);
         assertThat(repaired.promised()).isEqualTo(LAST).isEqualTo(repaired.last());
         assertThat(entries(whole, 9)).isEqualTo(allEntries());
@@ -173,7 +162,7 @@ class RepairedStoreTest {
         String second = secondSegment(disk);
         disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) runAt(1600)));
 
-        StoredState found = open(storage(disk));
+        StoredState found = open(repairingStorage(disk));
 
         assertThat(found.promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
     }
@@ -188,7 +177,7 @@ class RepairedStoreTest {
         missing.remove(second);
 
         for (FaultyDisk disk : List.of(corrupt, missing)) {
-            FileStorage storage = storage(disk);
+            FileStorage storage = repairingStorage(disk);
             StoredState found = open(storage);
             assertThat(found.last().term()).isEqualTo(1);
             assertThat(entries(storage, found.last().index()))
@@ -196,10 +185,10 @@ class RepairedStoreTest {
             storage.append(runOfSize(found.last().index() + 1, 3, 10));
             storage.sync();
             storage.close();
-            assertThat(open(storage(disk)).last())
+            assertThat(open(repairingStorage(disk)).last())
                     .isEqualTo(new LogPosition(found.last().index() + 1, 3));
         }
-        assertThat(open(storage(corruptCopy(second))).promised()).isEqualTo(LAST);
+        assertThat(open(repairingStorage(corruptCopy(second))).promised()).isEqualTo(LAST);
     }
 
     private static FaultyDisk corruptCopy(String file) {
@@ -213,7 +202,7 @@ class RepairedStoreTest {
     void restartsItsLog() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, 20);
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
 
         StoredState found = open(storage);
 
@@ -223,13 +212,13 @@ class RepairedStoreTest {
         storage.append(run(1, 1, "a", "b"));
         storage.sync();
         storage.close();
-        assertThat(open(storage(disk)).last()).isEqualTo(new LogPosition(2, 1));
+        assertThat(open(repairingStorage(disk)).last()).isEqualTo(new LogPosition(2, 1));
     }
 
     /** A store with five entries, whose log is compacted up to a snapshot at entry 4. */
     private static FaultyDisk compacted() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(runOfSize(1, 1, 2000));
@@ -254,7 +243,7 @@ class RepairedStoreTest {
     void corruptSnapshot() {
         FaultyDisk disk = compacted();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
 
         StoredState found = open(storage);
 
@@ -269,7 +258,7 @@ class RepairedStoreTest {
         storage.installSnapshot(announced(covered, 40));
         storage.sync();
         storage.close();
-        StoredState repaired = open(storage(disk));
+        StoredState repaired = open(repairingStorage(disk));
         assertThat(repaired.last()).isEqualTo(covered).isEqualTo(repaired.promised());
         assertThat(disk.list()).doesNotContain(FileNames.REPAIR_MARKER);
     }
@@ -280,8 +269,8 @@ class RepairedStoreTest {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), runAt() + 100);
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
-        LogPosition first = open(storage(disk.copy())).promised();
-        FileStorage storage = storage(disk);
+        LogPosition first = open(repairingStorage(disk.copy())).promised();
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.append(runOfSize(3, 1, 100));
         storage.append(runOfSize(4, 1, 100));
@@ -289,7 +278,7 @@ class RepairedStoreTest {
         storage.close();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 70);
 
-        StoredState found = open(storage(disk));
+        StoredState found = open(repairingStorage(disk));
 
         assertThat(found.last()).isEqualTo(new LogPosition(2, 1));
         assertThat(found.promised()).isEqualTo(first).isEqualTo(LAST);
@@ -300,16 +289,16 @@ class RepairedStoreTest {
     void corruptMarker() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
-        open(storage(disk));
+        open(repairingStorage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
-        FileStorage storage = storage(crashed);
+        FileStorage storage = repairingStorage(crashed);
         assertThat(open(storage).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
         storage.writeHardState(voted(5, 2));
         storage.sync();
         storage.close();
 
-        assertThat(open(storage(crashed)).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+        assertThat(open(repairingStorage(crashed)).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
     }
 
     @Test
@@ -317,16 +306,16 @@ class RepairedStoreTest {
     void finishedRepair() {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), 20);
-        open(storage(disk));
+        open(repairingStorage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
-        FileStorage storage = storage(crashed);
+        FileStorage storage = repairingStorage(crashed);
         assertThat(open(storage).promised().index()).isEqualTo(Long.MAX_VALUE);
 
         storage.finishRepair();
         FaultyDisk restarted = crashed.crash(Crash.LOSE_ALL, new Random(0));
 
-        StoredState found = open(storage(restarted));
+        StoredState found = open(repairingStorage(restarted));
         assertThat(found.promised()).isEqualTo(found.last());
         assertThat(restarted.contents().keySet()).noneMatch(FileNames::isSetAside);
     }
@@ -336,7 +325,7 @@ class RepairedStoreTest {
     void soleVoter() {
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storage(disk);
+        FileStorage storage = repairingStorage(disk);
         storage.open(IDENTITY, alone);
         storage.append(run(1, 1, "a"));
         storage.sync();
@@ -346,7 +335,7 @@ class RepairedStoreTest {
         flip(disk, FIRST_SEGMENT, SegmentHeader.BYTES + 60);
         FaultyDisk before = disk.copy();
 
-        assertThatThrownBy(() -> storage(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> repairingStorage(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
         assertThat(disk.contents()).isEqualTo(before.contents());
     }
 
@@ -358,7 +347,7 @@ class RepairedStoreTest {
         flip(disk, FileNames.HARD_STATE, 100);
         flip(disk, FileNames.HARD_STATE, HardStateFile.SLOT_DISTANCE + 100L);
 
-        assertThatThrownBy(() -> open(storage(disk))).hasMessageContaining("both term and vote slots are corrupt");
+        assertThatThrownBy(() -> open(repairingStorage(disk))).hasMessageContaining("both term and vote slots are corrupt");
     }
 
     @Test
@@ -366,7 +355,7 @@ class RepairedStoreTest {
     void refusesAForcedMembership() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
-        open(storage(disk));
+        open(repairingStorage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
 
@@ -401,12 +390,12 @@ class RepairedStoreTest {
     }
 
     private static int cutEverywhere(FaultyDisk corrupt, Crash mode) {
-        StoredState expected = open(storage(corrupt.copy()));
+        StoredState expected = open(repairingStorage(corrupt.copy()));
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = corrupt.copy().cutPowerAt(operation);
             Optional<StoredState> done = openOn(disk);
             FaultyDisk crashed = disk.crash(mode, seededRandom(operation));
-            FileStorage storage = storage(crashed);
+            FileStorage storage = repairingStorage(crashed);
             StoredState found = open(storage);
             String what = "cut at operation " + operation + " of " + disk.trace();
             assertThat(found.promised()).as(what).isEqualTo(expected.promised());
@@ -416,7 +405,7 @@ class RepairedStoreTest {
                     .as(what)
                     .isEqualTo(allOrNone(found));
             FaultyDisk twice = crashed.crash(Crash.LOSE_ALL, new Random(0));
-            assertThat(open(storage(twice))).as("twice, " + what).isEqualTo(found);
+            assertThat(open(repairingStorage(twice))).as("twice, " + what).isEqualTo(found);
             if (done.isPresent()) {
                 return operation;
             }
@@ -429,7 +418,7 @@ class RepairedStoreTest {
 
     private static Optional<StoredState> openOn(FaultyDisk disk) {
         try {
-            return Optional.of(open(storage(disk)));
+            return Optional.of(open(repairingStorage(disk)));
         } catch (PowerCut e) {
             return Optional.empty();
         }

@@ -8,6 +8,10 @@ import static io.balsa.raft.storage.file.Samples.runOfSize;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.take;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
@@ -27,8 +31,7 @@ class ReusedSegmentsTest {
     private static final int RUN = 1000;
     private static final int RUNS_IN_A_SEGMENT = 14;
 
-    private final FaultyDisk files = new FaultyDisk();
-    private final FullDisk disk = new FullDisk(files);
+    private final FaultyDisk disk = new FaultyDisk();
     private FileStorage storage = started(disk);
     private long last;
 
@@ -49,31 +52,24 @@ class ReusedSegmentsTest {
         }
     }
 
-    private void take(int bytes) {
-        LogPosition covered = new LogPosition(last, 1);
-        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, Samples.INITIAL_MEMBERSHIP)) {
-            sink.write(contents(covered, bytes));
-            sink.commit();
-        }
-    }
 
     /** Fills this many segments, with a snapshot and a compaction after each. */
     private void fill(int segments) {
         for (int i = 0; i < segments; i++) {
             append(RUNS_IN_A_SEGMENT);
-            take(100);
+            take(storage, new LogPosition(last, 1), 100);
             storage.compact(last);
         }
     }
 
     private List<String> spares() {
-        return files.list().stream()
+        return disk.list().stream()
                 .filter(name -> name.endsWith(".seg" + FileNames.TEMPORARY))
                 .toList();
     }
 
     private String active() {
-        return files.list().stream()
+        return disk.list().stream()
                 .filter(FileNames::isSegment)
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
@@ -83,7 +79,7 @@ class ReusedSegmentsTest {
     private void reuse() {
         fill(5);
         append(3);
-        assertThat(SegmentHeader.decode(ByteBuffer.wrap(files.bytes(active()), 0, SegmentHeader.BYTES)
+        assertThat(SegmentHeader.decode(ByteBuffer.wrap(disk.bytes(active()), 0, SegmentHeader.BYTES)
                         .slice()))
                 .hasValueSatisfying(header -> assertThat(header.reused()).isTrue());
     }
@@ -92,16 +88,16 @@ class ReusedSegmentsTest {
     @DisplayName("neither zero-fills nor creates files, and keeps at most two spares")
     void fillsNothingWithZeros() {
         fill(4);
-        long zeros = files.zerosWritten();
-        int operations = files.trace().size();
+        long zeros = disk.zerosWritten();
+        int operations = disk.trace().size();
 
         for (int i = 0; i < 20; i++) {
             fill(1);
             assertThat(spares()).hasSizeLessThanOrEqualTo(2);
         }
 
-        assertThat(files.zerosWritten()).isEqualTo(zeros);
-        assertThat(files.trace().subList(operations, files.trace().size()))
+        assertThat(disk.zerosWritten()).isEqualTo(zeros);
+        assertThat(disk.trace().subList(operations, disk.trace().size()))
                 .noneMatch(operation -> operation.startsWith("create log-"))
                 .anyMatch(operation -> operation.startsWith("rename log-"));
         assertThat(entries(storage, last - 5, last)).hasSize(6);
@@ -112,20 +108,21 @@ class ReusedSegmentsTest {
     void createsFilesAtFirst() {
         append(3 * RUNS_IN_A_SEGMENT);
 
-        assertThat(files.trace())
+        assertThat(disk.trace())
                 .filteredOn(name -> name.startsWith("create log-"))
                 .hasSize(3);
-        assertThat(files.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
     }
 
     @Test
     @DisplayName("does not mistake stale records for a torn tail after a crash")
-    void ignoresStaleRecords() {
+    void ignoresStaleRecords(@TempDir Path copy) throws IOException {
         reuse();
-        FaultyDisk crashed = files.crash(Crash.KEEP_ALL, new Random(0));
+        FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
 
-        StoreReport report;
-        try (StoreInspection inspection = StoreInspection.on(crashed)) {
+        for (String name : crashed.list()) { Files.write(copy.resolve(name), crashed.bytes(name)); }
+
+StoreReport report; try (StoreInspection inspection = StoreInspection.of(copy)) {
             report = inspection.verify(StoreInspection.Progress.NONE);
         }
         FileStorage next = started(crashed);
@@ -145,12 +142,12 @@ class ReusedSegmentsTest {
     void neverRevivesATornTail() {
         reuse();
         EntryRun lost = run(last + 1, 1, "lost");
-        int before = files.trace().size();
+        int before = disk.trace().size();
         storage.append(lost);
         storage.append(run(last + 2, 1, "found without the one before it"));
         storage.sync();
-        assertThat(files.trace().subList(before, files.trace().size())).hasSize(2);
-        FaultyDisk crashed = files.crash(Crash.KEEP_ALL, new Random(0));
+        assertThat(disk.trace().subList(before, disk.trace().size())).hasSize(2);
+        FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
         byte[] bytes = crashed.bytes(active());
         bytes[positionOf(bytes, lost)] ^= 1;
         crashed.replace(active(), bytes);
@@ -182,7 +179,7 @@ class ReusedSegmentsTest {
     @DisplayName("reports corruption of synced records in a reused file")
     void reportsCorruption() {
         reuse();
-        FaultyDisk crashed = files.crash(Crash.KEEP_ALL, new Random(0));
+        FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
         byte[] bytes = crashed.bytes(active());
         bytes[SegmentHeader.BYTES + RecordHeader.BYTES + 50] ^= 1;
         crashed.replace(active(), bytes);
@@ -194,7 +191,7 @@ class ReusedSegmentsTest {
 
     @Test
     @DisplayName("releases its spares for appends when the disk is full")
-    void releasesSparesForTheLog() throws IOException {
+    void releasesSparesForTheLog() {
         fill(6);
         assertThat(storage.hasRoom()).isTrue();
         long spares = spares().size();
@@ -207,7 +204,7 @@ class ReusedSegmentsTest {
         assertThat(last - taken).isGreaterThan((spares + 1) * (RUNS_IN_A_SEGMENT - 1));
         assertThat(spares()).isEmpty();
         assertThat(storage.hasRoom()).isFalse();
-        disk.clear();
+        disk.removeSpaceLimit();
         storage.append(run(last, 1, "there is room again"));
         storage.close();
         assertThat(entries(started(disk), last, last)).hasSize(1);
@@ -215,7 +212,7 @@ class ReusedSegmentsTest {
 
     @Test
     @DisplayName("releases its spares for a snapshot when the disk is full")
-    void releasesSparesForASnapshot() throws IOException {
+    void releasesSparesForASnapshot() {
         fill(6);
         storage.append(run(++last, 1, "not covered yet"));
         storage.sync();
@@ -223,7 +220,7 @@ class ReusedSegmentsTest {
         disk.leave(SEGMENT / 2);
 
         int before = spares().size();
-        take(SEGMENT);
+        take(storage, new LogPosition(last, 1), SEGMENT);
         assertThat(spares()).hasSizeLessThan(before);
 
         storage.compact(last);
@@ -237,7 +234,7 @@ class ReusedSegmentsTest {
     void leavesNothingBehind() {
         fill(6);
         assertThat(spares()).isNotEmpty();
-        FaultyDisk crashed = files.crash(Crash.KEEP_ALL, new Random(0));
+        FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
 
         storage.close();
         FileStorage next = started(crashed);

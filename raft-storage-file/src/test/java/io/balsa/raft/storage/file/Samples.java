@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file;
 
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -112,10 +113,7 @@ final class Samples {
 
     /** Opens the store, reads its log and verifies its newest snapshot. Leaves it open, as a crash would. */
     static Contents contentsOf(Disk disk) {
-        FileStorage storage = FileStorage.builder(disk)
-                .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(false)
-                .build();
+        FileStorage storage = refusingStorage(disk);
         StoredState state = open(storage);
         state.snapshot().ifPresent(snapshot -> requireContents(storage, snapshot));
         return new Contents(

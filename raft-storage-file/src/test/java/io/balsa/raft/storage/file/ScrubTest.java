@@ -8,6 +8,7 @@ import static io.balsa.raft.storage.file.Samples.runOfSize;
 import static io.balsa.raft.storage.file.Samples.voted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static io.balsa.raft.storage.file.Stores.take;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Scrub;
 import io.balsa.raft.storage.SnapshotSink;
@@ -58,17 +59,11 @@ class ScrubTest {
         disk.bytes(file)[position] ^= 0x10;
     }
 
-    private void take() {
-        try (SnapshotSink sink = storage.beginSnapshot(COVERED, 0, INITIAL_MEMBERSHIP)) {
-            sink.write(contents(COVERED, 100_000));
-            sink.commit();
-        }
-    }
 
     @Test
     @DisplayName("finds nothing in an intact store, and keeps running")
     void intactStore() {
-        take();
+        take(storage, COVERED, 100_000);
 
         assertThat(scrubbed()).isEmpty();
         assertThat(storage.scrub().pauseNanos()).isLessThan(Long.MAX_VALUE);
@@ -77,7 +72,7 @@ class ScrubTest {
     @Test
     @DisplayName("reads all finished files in a round, at no more than the configured rate")
     void rate() {
-        take();
+        take(storage, COVERED, 100_000);
         long nanos = 0;
         int rounds = 0;
         long readNanos = 0;
@@ -103,7 +98,7 @@ class ScrubTest {
         assertThat(damage.finding()).contains(FIRST_SEGMENT).contains("byte " + SegmentHeader.BYTES);
         assertThat(damage.lastIndex()).isEqualTo(1);
         assertThat(storage.scrub().damage()).as("until it is gone").hasValue(damage);
-        take();
+        take(storage, COVERED, 100_000);
         assertThat(storage.scrub().damage()).as("until it is gone").hasValue(damage);
         storage.compact(damage.lastIndex());
         assertThat(scrubbed()).isEmpty();
@@ -112,11 +107,7 @@ class ScrubTest {
     @Test
     @DisplayName("finds a corrupt segment header")
     void corruptHeader() {
-        String second = disk.list().stream()
-                .filter(FileNames::isSegment)
-                .sorted()
-                .toList()
-                .get(1);
+        String second = Stores.secondSegment(disk);
         flip(second, 20);
 
         Scrub.Damage damage = scrubbed().orElseThrow();
@@ -128,7 +119,7 @@ class ScrubTest {
     @Test
     @DisplayName("reports a corrupt snapshot until a newer one exists")
     void corruptSnapshot() {
-        take();
+        take(storage, COVERED, 100_000);
         flip(FileNames.snapshot(COVERED), 70_000);
 
         Scrub.Damage damage = scrubbed().orElseThrow();
@@ -148,7 +139,7 @@ class ScrubTest {
     void compactedMeanwhile() {
         storage.scrub();
         storage.scrub();
-        take();
+        take(storage, COVERED, 100_000);
         storage.compact(4);
 
         assertThat(scrubbed()).isEmpty();

@@ -39,27 +39,6 @@ class ScrubbedNodeTest {
     @TempDir
     private Path directory;
 
-    /** Counts commands. */
-    static final class Counter implements StateMachine {
-
-        private final AtomicLong count = new AtomicLong();
-
-        @Override
-        public byte[] apply(Command command) {
-            return Long.toString(count.incrementAndGet()).getBytes(UTF_8);
-        }
-
-        @Override
-        public Optional<SnapshotWriter> snapshot() {
-            long captured = count.get();
-            return Optional.of(out -> out.write(Long.toString(captured).getBytes(UTF_8)));
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            count.set(Long.parseLong(new String(in.readAllBytes(), UTF_8)));
-        }
-    }
 
     private RaftNode node(LocalNetwork network, Counter counter, boolean repairs) {
         return RaftNode.builder()

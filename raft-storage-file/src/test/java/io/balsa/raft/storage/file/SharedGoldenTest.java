@@ -56,9 +56,9 @@ class SharedGoldenTest {
         }
 
         for (String file : FILES) {
-            assertThat(GoldenFormatTest.hexOf(Files.readAllBytes(directory.resolve(file))))
+            assertThat(GoldenFiles.hexOf(Files.readAllBytes(directory.resolve(file))))
                     .as(file)
-                    .isEqualTo(GoldenFormatTest.golden("format3-" + file));
+                    .isEqualTo(GoldenFiles.golden("format3-" + file));
         }
     }
 
@@ -69,7 +69,7 @@ class SharedGoldenTest {
                 .promising(new LogPosition(4, 2))
                 .withSyncedSnapshot(CatalogEntry.DISCARDING);
 
-        GoldenFormatTest.assertGolden("format3-discard-entry", entry.encode());
+        GoldenFiles.assertGolden("format3-discard-entry", entry.encode());
         assertThat(CatalogEntry.decode(ByteBuffer.wrap(entry.encode()), HOST.node(), Map.of()))
                 .isEqualTo(entry);
     }
@@ -77,7 +77,7 @@ class SharedGoldenTest {
     @Test
     void canBeRead() throws IOException {
         for (String file : FILES) {
-            Files.write(directory.resolve(file), GoldenFormatTest.bytesOf(GoldenFormatTest.golden("format3-" + file)));
+            Files.write(directory.resolve(file), GoldenFiles.bytesOf(GoldenFiles.golden("format3-" + file)));
         }
 
         try (SharedFileStorage host = SharedFileStorage.open(directory)) {

@@ -59,7 +59,7 @@ class SharedHostTest {
                         .build())
                 .transport(network.transport())
                 .config(CONFIG)
-                .stateMachines(group -> new ScrubbedNodeTest.Counter())
+                .stateMachines(group -> new Counter())
                 .build();
         host.start();
         return host;
@@ -76,7 +76,7 @@ class SharedHostTest {
                 .cluster("orders")
                 .id(1)
                 .member(1, "local:1")
-                .stateMachine(new ScrubbedNodeTest.Counter())
+                .stateMachine(new Counter())
                 .storage(FileStorage.open(old))
                 .transport(network.transport())
                 .config(CONFIG)

@@ -10,6 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import static io.balsa.raft.storage.file.Stores.flip;
+import static io.balsa.raft.storage.file.Stores.corruptionOf;
+import static io.balsa.raft.storage.file.Stores.take;
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -36,24 +40,12 @@ class SnapshotCorruptionTest {
     private static final int LARGE = 2 * SnapshotBlock.PAYLOAD_BYTES + 777;
     private static final int HEADER_BYTES = 512;
 
-    private static FileStorage storageOn(FaultyDisk disk) {
-        return FileStorage.builder(disk)
-                .segmentBytes(Workload.SEGMENT_BYTES)
-                .repairFromPeers(false)
-                .build();
-    }
 
-    private static SnapshotInfo take(FileStorage storage, LogPosition last, int bytes) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, Samples.INITIAL_MEMBERSHIP)) {
-            sink.write(contents(last, bytes));
-            return sink.commit();
-        }
-    }
 
     /** Six entries in six segments, with snapshots at entries 2 and 4, compacted up to the given index. */
     private static FaultyDisk store(int compacted, int bytes) {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         for (int index = 1; index <= 6; index++) {
             storage.append(runOfSize(index, 1, 3500));
@@ -66,18 +58,7 @@ class SnapshotCorruptionTest {
         return disk;
     }
 
-    private static void flip(FaultyDisk disk, String file, long position) {
-        disk.bytes(file)[(int) position] ^= 0x10;
-        disk.replace(file, disk.bytes(file));
-    }
 
-    private static CorruptionException corruptionOf(FaultyDisk disk) {
-        FaultyDisk untouched = disk.copy();
-        CorruptionException e = catchThrowableOfType(CorruptionException.class, () -> contentsOf(disk));
-        assertThat(e).as("damage is reported").isNotNull();
-        assertThat(disk.contents()).as("nothing is changed").isEqualTo(untouched.contents());
-        return e;
-    }
 
     @Test
     @DisplayName("is refused if any byte of the snapshot that its log needs is flipped")
@@ -156,7 +137,7 @@ class SnapshotCorruptionTest {
     void fallsBack(int place) {
         FaultyDisk disk = store(2, LARGE);
         flip(disk, NEWER_FILE, place);
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
 
         StoredState state = open(storage);
 
@@ -181,7 +162,7 @@ class SnapshotCorruptionTest {
         FaultyDisk disk = store(0, SMALL);
         flip(disk, NEWER_FILE, 600);
         flip(disk, OLDER_FILE, 600);
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
 
         StoredState state = open(storage);
 
@@ -208,7 +189,7 @@ class SnapshotCorruptionTest {
         assertThat(corruptionOf(disk.copy())).hasMessageContaining(NEWER_FILE).hasMessageContaining("block 0");
 
         disk.replace(NEWER_FILE, store(2, LARGE).bytes(NEWER_FILE));
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         try (SnapshotSource source = storage.openSnapshot(OLDER).orElseThrow()) {
             assertThatThrownBy(() -> source.read(0, ByteBuffer.allocate(1000)))
@@ -223,7 +204,7 @@ class SnapshotCorruptionTest {
         FaultyDisk disk = store(4, LARGE);
         Contents expected = contentsOf(disk.copy());
         flip(disk, OLDER_FILE, HEADER_BYTES + SnapshotBlock.BYTES + 10);
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
 
         assertThat(open(storage)).isEqualTo(expected.state());
         try (SnapshotSource source = storage.openSnapshot(OLDER).orElseThrow()) {
@@ -244,7 +225,7 @@ class SnapshotCorruptionTest {
     @DisplayName("resumes a transfer before the first corrupt block")
     void corruptPartialSnapshot(int place) {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = storageOn(disk);
+        FileStorage storage = refusingStorage(disk);
         open(storage);
         SnapshotInfo announced = announced(NEWER, LARGE);
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {
@@ -254,7 +235,7 @@ class SnapshotCorruptionTest {
         if (place < disk.bytes(NEWER_FILE + FileNames.PART).length) {
             flip(disk, NEWER_FILE + FileNames.PART, place);
         }
-        storage = storageOn(disk);
+        storage = refusingStorage(disk);
         open(storage);
 
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.take;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
@@ -36,12 +37,6 @@ class SnapshotFilesTest {
         return new LogPosition(index, 1);
     }
 
-    private static void take(FileStorage storage, long index, int bytes) {
-        try (SnapshotSink sink = storage.beginSnapshot(at(index), 0, Samples.INITIAL_MEMBERSHIP)) {
-            sink.write(contents(at(index), bytes));
-            sink.commit();
-        }
-    }
 
     private static List<String> snapshotsOn(FaultyDisk disk) {
         return disk.list().stream()
@@ -57,7 +52,7 @@ class SnapshotFilesTest {
         FileStorage storage = opened(disk);
         int before = disk.trace().size();
 
-        take(storage, 3, 10);
+        take(storage, at(3), 10);
 
         assertThat(disk.trace().subList(before, disk.trace().size()))
                 .containsExactly(
@@ -95,7 +90,7 @@ class SnapshotFilesTest {
         open(storage);
         storage.append(run(1, 1, "entry ".repeat(20).split(" ", 20)));
         for (int i = 1; i <= 20; i++) {
-            take(storage, i, i);
+            take(storage, at(i), i);
         }
         assertThat(snapshotsOn(disk)).hasSize(count).last().isEqualTo(FileNames.snapshot(at(20)));
         storage.close();
@@ -123,7 +118,7 @@ class SnapshotFilesTest {
         for (int operation = 0; operation < 6; operation++) {
             disk.failAt(disk.trace().size() + operation);
             long index = 3;
-            assertThatThrownBy(() -> take(storage, index, 10))
+            assertThatThrownBy(() -> take(storage, at(index), 10))
                     .as("operation %d", operation)
                     .isInstanceOf(StorageException.class);
             assertThat(snapshotsOn(disk)).isEmpty();
@@ -132,7 +127,7 @@ class SnapshotFilesTest {
 
         storage.append(run(9, 1, "i"));
         storage.sync();
-        take(storage, 3, 10);
+        take(storage, at(3), 10);
 
         assertThat(snapshotsOn(disk)).containsExactly(FileNames.snapshot(at(3)));
     }
@@ -143,7 +138,7 @@ class SnapshotFilesTest {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         disk.failAt(disk.trace().size() + 6);
-        assertThatThrownBy(() -> take(storage, 3, 10)).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> take(storage, at(3), 10)).isInstanceOf(StorageException.class);
 
         assertThatThrownBy(() -> storage.append(run(9, 1, "i")))
                 .isInstanceOf(StorageException.class)
@@ -155,11 +150,11 @@ class SnapshotFilesTest {
     void failedDelete() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        take(storage, 1, 10);
-        take(storage, 2, 10);
+        take(storage, at(1), 10);
+        take(storage, at(2), 10);
         disk.failAt(disk.trace().size() + 7);
 
-        take(storage, 3, 10);
+        take(storage, at(3), 10);
 
         assertThat(snapshotsOn(disk)).hasSize(3);
         assertThat(storage.openSnapshot(at(1))).isEmpty();
@@ -218,10 +213,10 @@ class SnapshotFilesTest {
     void stayReadable() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        take(storage, 1, 1000);
+        take(storage, at(1), 1000);
         SnapshotSource source = storage.openSnapshot(at(1)).orElseThrow();
-        take(storage, 2, 10);
-        take(storage, 3, 10);
+        take(storage, at(2), 10);
+        take(storage, at(3), 10);
         storage.close();
 
         ByteBuffer into = ByteBuffer.allocate(1000);

@@ -12,6 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static io.balsa.raft.storage.file.Stores.flip;
+import static io.balsa.raft.storage.file.Stores.closedStore;
+import static io.balsa.raft.storage.file.Stores.repairingStorage;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.LogEntry;
@@ -43,17 +46,12 @@ class StoreInspectionTest {
     @TempDir
     Path directory;
 
-    private static FaultyDisk closedStore() {
-        FaultyDisk disk = new FaultyDisk();
-        new Workload(disk).script();
-        return disk;
-    }
 
     /** Five entries in three batches. */
     private static FaultyDisk crashedStore(boolean lastSynced) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage =
-                FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES).build();
+                repairingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -85,10 +83,6 @@ class StoreInspectionTest {
         return entries;
     }
 
-    private static void flip(FaultyDisk disk, String file, long position) {
-        disk.bytes(file)[(int) position] ^= 0x10;
-        disk.replace(file, disk.bytes(file));
-    }
 
     @Test
     @DisplayName("reports the state and entries that startup would find")

@@ -8,6 +8,7 @@ import static io.balsa.raft.storage.file.Samples.run;
 import static io.balsa.raft.storage.file.Samples.runOfSize;
 import static io.balsa.raft.storage.file.Samples.voted;
 
+import static io.balsa.raft.storage.file.Stores.refusingStorage;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
@@ -37,15 +38,9 @@ final class Workload {
 
     Workload(Disk disk) {
         this.disk = disk;
-        this.storage = newStorage();
+        this.storage = refusingStorage(disk);
     }
 
-    private FileStorage newStorage() {
-        return FileStorage.builder(disk)
-                .segmentBytes(SEGMENT_BYTES)
-                .repairFromPeers(false)
-                .build();
-    }
 
     /** A script without snapshots: votes, batches, conflicting tails, three segments, restarts and a clean close. */
     Workload script() {
@@ -282,7 +277,7 @@ final class Workload {
     private void restart() {
         sync();
         storage.close();
-        storage = newStorage();
+        storage = refusingStorage(disk);
         open(storage);
     }
 
