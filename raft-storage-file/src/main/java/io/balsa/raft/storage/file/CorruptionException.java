@@ -1,6 +1,7 @@
 package io.balsa.raft.storage.file;
 
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.io.Corruption;
 
 /**
  * Durable data in a store is corrupt or missing. If thrown while opening, the store stays closed and the disk is

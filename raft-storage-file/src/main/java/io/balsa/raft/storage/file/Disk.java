@@ -1,5 +1,7 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.file.io.IoErrors;
+import io.balsa.raft.storage.file.io.PrefixedDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

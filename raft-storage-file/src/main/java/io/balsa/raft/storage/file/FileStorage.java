@@ -13,10 +13,16 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.directory.OpenRequest;
+import io.balsa.raft.storage.file.directory.Settings;
+import io.balsa.raft.storage.file.io.DiskFullException;
+import io.balsa.raft.storage.file.io.IoErrors;
+import io.balsa.raft.storage.file.io.NamingDisk;
+import io.balsa.raft.storage.file.log.OpenStore;
+import io.balsa.raft.storage.file.log.RepairMarker;
+import io.balsa.raft.storage.file.log.StoreOpening;
+import io.balsa.raft.storage.file.snapshot.Snapshots;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -150,7 +156,8 @@ public final class FileStorage implements Storage {
             return opened.log().hasRoom();
         } catch (IOException e) {
             failure = e;
-            throw new StorageException("the reserve file in " + disk + " cannot be created: " + IoErrors.reasonOf(e), e);
+            throw new StorageException(
+                    "the reserve file in " + disk + " cannot be created: " + IoErrors.reasonOf(e), e);
         }
     }
 
@@ -167,7 +174,8 @@ public final class FileStorage implements Storage {
             opened.watch().check();
         } catch (IOException e) {
             StorageException lost = new StorageException(
-                    "the store in " + disk + " was deleted, replaced or made unreadable while in use: " + IoErrors.reasonOf(e),
+                    "the store in " + disk + " was deleted, replaced or made unreadable while in use: "
+                            + IoErrors.reasonOf(e),
                     e);
             failure = lost;
             throw lost;
@@ -319,7 +327,8 @@ public final class FileStorage implements Storage {
         try {
             write.to(opened);
         } catch (DiskFullException e) {
-            throw new StorageFullException("no disk space for " + what + " in " + disk + ": " + IoErrors.reasonOf(e), e);
+            throw new StorageFullException(
+                    "no disk space for " + what + " in " + disk + ": " + IoErrors.reasonOf(e), e);
         } catch (IOException e) {
             failure = e;
             throw new StorageException(what + " in " + disk + " could not be written: " + IoErrors.reasonOf(e), e);
@@ -342,7 +351,6 @@ public final class FileStorage implements Storage {
         opened.snapshots().requireUsable();
         return opened;
     }
-
 
     /** Builds a {@link FileStorage}. Not thread-safe. */
     public static final class Builder {

@@ -1,5 +1,9 @@
 package io.balsa.raft.storage.file;
 
+import io.balsa.raft.storage.file.io.FileLocks;
+import io.balsa.raft.storage.file.io.IoErrors;
+import io.balsa.raft.storage.file.io.NioDiskFile;
+import io.balsa.raft.storage.file.io.ReadOnlyDirectory;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -12,13 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.ProviderMismatchException;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,12 +93,9 @@ public final class NioDisk implements Disk {
         return Optional.of(FileLocks.keyOf(directory.resolve(name)));
     }
 
-
     @Override
     public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> directory.relativize(file).toString()).toList();
-        }
+        return new ReadOnlyDirectory(directory).list();
     }
 
     @Override

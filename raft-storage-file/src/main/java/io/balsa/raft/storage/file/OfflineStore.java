@@ -13,6 +13,15 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.StoreDirectory;
+import io.balsa.raft.storage.file.io.IoErrors;
+import io.balsa.raft.storage.file.io.NamingDisk;
+import io.balsa.raft.storage.file.log.StoreCreation;
+import io.balsa.raft.storage.file.shared.CatalogImage;
+import io.balsa.raft.storage.file.shared.SharedOpening;
+import io.balsa.raft.storage.file.shared.SharedStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -73,7 +82,8 @@ public final class OfflineStore {
             if (group.isPresent()) {
                 seedGroup(group.getAsInt(), identity, snapshot, contents);
             } else {
-                new StoreCreation(new NamingDisk(disk)).seed(identity, snapshot, contents, FileStorage.DEFAULT_SEGMENT_BYTES);
+                new StoreCreation(new NamingDisk(disk))
+                        .seed(identity, snapshot, contents, FileStorage.DEFAULT_SEGMENT_BYTES);
             }
         } catch (IOException e) {
             throw new StorageException(
@@ -225,7 +235,8 @@ public final class OfflineStore {
                     + "; choose another survivor, or, if there is none,"
                     + (group.isPresent()
                             ? " export a snapshot and restore it as a new group"
-                            : " delete the file '" + FileNames.REPAIR_MARKER + "' there to accept the loss permanently"));
+                            : " delete the file '" + FileNames.REPAIR_MARKER
+                                    + "' there to accept the loss permanently"));
         }
     }
 

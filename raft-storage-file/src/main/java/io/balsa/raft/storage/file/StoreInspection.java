@@ -7,6 +7,24 @@ import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.InspectedDisk;
+import io.balsa.raft.storage.file.directory.StoreDirectory;
+import io.balsa.raft.storage.file.io.IoCall;
+import io.balsa.raft.storage.file.io.IoErrors;
+import io.balsa.raft.storage.file.io.NamingDisk;
+import io.balsa.raft.storage.file.io.ReadOnlyDirectory;
+import io.balsa.raft.storage.file.log.Examination;
+import io.balsa.raft.storage.file.log.LogReader;
+import io.balsa.raft.storage.file.log.RunIndex;
+import io.balsa.raft.storage.file.log.StoreCreation;
+import io.balsa.raft.storage.file.shared.CatalogEntry;
+import io.balsa.raft.storage.file.shared.CatalogImage;
+import io.balsa.raft.storage.file.shared.GroupExamination;
+import io.balsa.raft.storage.file.shared.SharedOpening;
+import io.balsa.raft.storage.file.snapshot.Snapshots;
+import io.balsa.raft.storage.file.snapshot.StoredSnapshot;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,9 +140,8 @@ public final class StoreInspection implements AutoCloseable {
             // A store without a lock file is a copy that no node has opened yet.
             lock = files.contains(FileNames.LOCK) ? named.lock(FileNames.LOCK) : Optional.of(() -> {});
             InspectedDisk inspected = new InspectedDisk(named, StoreCreation.unpublished(files), lock.isEmpty());
-            Optional<GroupExamination> group = id.isPresent()
-                    ? Optional.of(new GroupExamination(inspected, id.getAsInt()))
-                    : Optional.empty();
+            Optional<GroupExamination> group =
+                    id.isPresent() ? Optional.of(new GroupExamination(inspected, id.getAsInt())) : Optional.empty();
             IdentityFile owner = group.isPresent() ? group.get().owner() : IdentityFile.read(inspected);
             StoreInspection inspection = new StoreInspection(inspected, lock, owner, group);
             opened = true;
@@ -286,7 +303,6 @@ public final class StoreInspection implements AutoCloseable {
         return reading(() -> StoredSnapshot.open(
                 group.map(GroupExamination::directory).orElse(disk), FileNames.snapshot(last), identity()));
     }
-
 
     private <T> T reading(IoCall<T> reading) {
         try {

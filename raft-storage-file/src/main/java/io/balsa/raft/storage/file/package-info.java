@@ -1,28 +1,13 @@
 /**
- * Durable log, hard state and snapshots in plain files: {@link io.balsa.raft.storage.file.FileStorage}.
+ * Durable storage in plain files: {@link io.balsa.raft.storage.file.FileStorage} for a node, and
+ * {@link io.balsa.raft.storage.file.SharedFileStorage} for all groups of a host. Most applications need nothing else.
  *
- * <p>A store is a directory:
+ * <p>Advanced: {@link io.balsa.raft.storage.file.StoreInspection} reads and verifies a store,
+ * {@link io.balsa.raft.storage.file.OfflineStore} restores one, and {@link io.balsa.raft.storage.file.Recovery} reports
+ * what a startup did. {@link io.balsa.raft.storage.file.Disk} and {@link io.balsa.raft.storage.file.DiskFile} are SPI,
+ * for replacing the file system.
  *
- * <pre>
- *   lock                      held while a node uses the store
- *   identity                  the owner and the initial membership; immutable
- *   hard-state                term and vote, in two slots
- *   log-0000000000000000.seg  an append-only log segment
- *   snapshot-*.snap           a snapshot, in checksummed blocks
- *   *.new                     a temporary file, ignored until renamed
- *   *.part                    a partly received snapshot; the transfer can resume
- * </pre>
- *
- * <p>Entries are written in runs, batches of consecutive entries. A run that begins at or below the last entry
- * supersedes the entries from there on, and recovery replays records in write order. Acknowledged data is thus never
- * overwritten, and a conflicting tail is replaced atomically.
- *
- * <p>The oldest segments are deleted once a snapshot covers them. A segment whose header does not follow the last entry
- * restarts the log, so installing a snapshot is as crash-safe as starting a segment.
- *
- * <p>Each record holds its predecessor's checksum and the offset that was durable before it was written. Recovery uses
- * both to distinguish a torn tail, which it truncates, from corruption, which it reports. See
- * {@code docs/storage-format.md}.
+ * <p>{@code docs/storage-format.md} and {@code docs/storage-shared.md} specify the files and their recovery.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file;

@@ -1,15 +1,17 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
-import static io.balsa.raft.storage.file.Samples.IDENTITY;
-import static io.balsa.raft.storage.file.Samples.open;
-import static io.balsa.raft.storage.file.Samples.run;
+import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
+import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
+import static io.balsa.raft.storage.file.fixture.Samples.open;
+import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.FileStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.entries;
-import static io.balsa.raft.storage.file.Samples.open;
-import static io.balsa.raft.storage.file.Samples.run;
-import static io.balsa.raft.storage.file.Samples.runOfSize;
+import static io.balsa.raft.storage.file.fixture.Samples.entries;
+import static io.balsa.raft.storage.file.fixture.Samples.open;
+import static io.balsa.raft.storage.file.fixture.Samples.run;
+import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.fixture.FaultyDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

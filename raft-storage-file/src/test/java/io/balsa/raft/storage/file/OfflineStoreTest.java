@@ -1,19 +1,19 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
-import static io.balsa.raft.storage.file.Samples.IDENTITY;
-import static io.balsa.raft.storage.file.Samples.announced;
-import static io.balsa.raft.storage.file.Samples.contents;
-import static io.balsa.raft.storage.file.Samples.contentsOf;
-import static io.balsa.raft.storage.file.Samples.membership;
-import static io.balsa.raft.storage.file.Samples.open;
-import static io.balsa.raft.storage.file.Samples.run;
-import static io.balsa.raft.storage.file.Samples.voted;
+import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
+import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
+import static io.balsa.raft.storage.file.fixture.Samples.announced;
+import static io.balsa.raft.storage.file.fixture.Samples.contents;
+import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
+import static io.balsa.raft.storage.file.fixture.Samples.membership;
+import static io.balsa.raft.storage.file.fixture.Samples.open;
+import static io.balsa.raft.storage.file.fixture.Samples.run;
+import static io.balsa.raft.storage.file.fixture.Samples.voted;
+import static io.balsa.raft.storage.file.fixture.Stores.isCut;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static io.balsa.raft.storage.file.Stores.isCut;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.DamagedSnapshotException;
@@ -23,10 +23,12 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.storage.file.FaultyDisk.Crash;
-import io.balsa.raft.storage.file.FaultyDisk.PowerCut;
 import io.balsa.raft.storage.file.OfflineStore.ForcedMembership;
-import io.balsa.raft.storage.file.Samples.Contents;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.fixture.FaultyDisk;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
+import io.balsa.raft.storage.file.fixture.Samples;
+import io.balsa.raft.storage.file.fixture.Samples.Contents;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -52,7 +54,6 @@ class OfflineStoreTest {
     private static InputStream exported() {
         return new ByteArrayInputStream(contents(LAST, 100_000).array());
     }
-
 
     @Test
     @DisplayName("seeds a store from an exported snapshot, and its log continues after that")
@@ -189,8 +190,11 @@ class OfflineStoreTest {
     void refusesAnInvalidMembership() {
         FaultyDisk disk = survivor();
         Membership others = Membership.ofVoters(List.of(Member.of(2, "b")));
-        Membership joint =
-                new Membership(INITIAL_MEMBERSHIP.members(), INITIAL_MEMBERSHIP.voters(), INITIAL_MEMBERSHIP.voters(), INITIAL_MEMBERSHIP.learners());
+        Membership joint = new Membership(
+                INITIAL_MEMBERSHIP.members(),
+                INITIAL_MEMBERSHIP.voters(),
+                INITIAL_MEMBERSHIP.voters(),
+                INITIAL_MEMBERSHIP.learners());
 
         for (Membership wrong : List.of(others, joint)) {
             assertThatIllegalArgumentException()

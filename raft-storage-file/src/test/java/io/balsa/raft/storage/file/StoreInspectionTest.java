@@ -1,28 +1,32 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.INITIAL_MEMBERSHIP;
-import static io.balsa.raft.storage.file.Samples.IDENTITY;
-import static io.balsa.raft.storage.file.Samples.announced;
-import static io.balsa.raft.storage.file.Samples.contents;
-import static io.balsa.raft.storage.file.Samples.contentsOf;
-import static io.balsa.raft.storage.file.Samples.open;
-import static io.balsa.raft.storage.file.Samples.run;
-import static io.balsa.raft.storage.file.Samples.voted;
+import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
+import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
+import static io.balsa.raft.storage.file.fixture.Samples.announced;
+import static io.balsa.raft.storage.file.fixture.Samples.contents;
+import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
+import static io.balsa.raft.storage.file.fixture.Samples.open;
+import static io.balsa.raft.storage.file.fixture.Samples.run;
+import static io.balsa.raft.storage.file.fixture.Samples.voted;
+import static io.balsa.raft.storage.file.fixture.Stores.closedStore;
+import static io.balsa.raft.storage.file.fixture.Stores.flip;
+import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static io.balsa.raft.storage.file.Stores.flip;
-import static io.balsa.raft.storage.file.Stores.closedStore;
-import static io.balsa.raft.storage.file.Stores.repairingStorage;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
-import io.balsa.raft.storage.file.FaultyDisk.Crash;
-import io.balsa.raft.storage.file.Samples.Contents;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.fixture.FaultyDisk;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
+import io.balsa.raft.storage.file.fixture.Samples.Contents;
+import io.balsa.raft.storage.file.log.RecordHeader;
+import io.balsa.raft.storage.file.log.SegmentHeader;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,12 +50,10 @@ class StoreInspectionTest {
     @TempDir
     Path directory;
 
-
     /** Five entries in three batches. */
     private static FaultyDisk crashedStore(boolean lastSynced) {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage =
-                repairingStorage(disk);
+        FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -82,7 +84,6 @@ class StoreInspectionTest {
         }
         return entries;
     }
-
 
     @Test
     @DisplayName("reports the state and entries that startup would find")

@@ -1,0 +1,74 @@
+package io.balsa.raft.storage.file.directory;
+
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+
+/**
+ * Decides how far a segment is zero-filled ahead of its records (ADR 35). Space is always allocated before a record is
+ * written, so that a full disk refuses the whole record. Filling further ahead speeds up later syncs but writes
+ * everything twice, which pays off only while batches are small. Each log writer has an instance.
+ */
+public final class Preallocation {
+
+    private static final long FIRST_BYTES = 256 * 1024;
+    private static final long RESERVE_BYTES = 4 * 1024 * 1024;
+    private static final long BLOCK_BYTES = 4096;
+
+    private static final long SMALL_BATCH_BYTES = 8 * 1024;
+    private static final long LARGE_BATCH_BYTES = 96 * 1024;
+    private static final long MAX_STEP_BYTES = 4 * 1024 * 1024;
+    private static final long MIN_STEP_BYTES = 16 * 1024; // bounds the system calls for a batch of small records
+    private static final int SMOOTHING_SYNCS = 8;
+
+    private final long segmentBytes;
+    private long meanBatchBytes;
+
+    public Preallocation(long segmentBytes) {
+        this.segmentBytes = segmentBytes;
+    }
+
+    /** The size that a new segment begins with. */
+    public static long first(long segmentBytes) {
+        return Math.min(FIRST_BYTES, segmentBytes);
+    }
+
+    /** The space held back for writes in flight when the disk fills. */
+    public static long reserve(long segmentBytes) {
+        return Math.min(RESERVE_BYTES, segmentBytes);
+    }
+
+    /** The space held back for one group's {@linkplain #mayUseElectionReserve no-op and membership entries}. */
+    public static long electionReserve(long segmentBytes) {
+        return reserve(segmentBytes) / 16;
+    }
+
+    /** Whether a node accepts such entries although its disk is full. A new leader must commit one before it serves reads. */
+    public static boolean mayUseElectionReserve(EntryRun run) {
+        return run.kind() == EntryKind.NO_OP || run.kind() == EntryKind.MEMBERSHIP;
+    }
+
+    /**
+     * Whether a file is close enough to the segment size to be reused. A full segment can be short by up to one record.
+     */
+    public static boolean isWhole(long size, long segmentBytes) {
+        return size >= segmentBytes - segmentBytes / 8 && size <= segmentBytes + BLOCK_BYTES;
+    }
+
+    public void onSync(long batchBytes) {
+        meanBatchBytes += (batchBytes - meanBatchBytes) / SMOOTHING_SYNCS;
+    }
+
+    /** The next size of a file that has {@code allocated} bytes and needs at least {@code needed}. */
+    public long grown(long allocated, long needed) {
+
+        long blocks = (needed + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        return Math.max(blocks, Math.min(allocated + step(allocated), segmentBytes));
+    }
+
+    private long step(long allocated) {
+        if (meanBatchBytes < SMALL_BATCH_BYTES) {
+            return Math.min(Math.max(allocated, FIRST_BYTES), MAX_STEP_BYTES); // a long stall, but a rare one
+        }
+        return meanBatchBytes < LARGE_BATCH_BYTES ? FIRST_BYTES : MIN_STEP_BYTES;
+    }
+}

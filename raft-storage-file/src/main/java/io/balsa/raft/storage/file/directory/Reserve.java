@@ -1,0 +1,112 @@
+package io.balsa.raft.storage.file.directory;
+
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.io.DiskFullException;
+import java.io.IOException;
+
+/**
+ * A file of zeros that holds disk space back, to be released when the disk fills (ADR 84). Recovery ignores its
+ * contents. Thread-safe.
+ */
+public final class Reserve {
+
+    private static final long ABSENT = -1;
+    private static final long SNAPSHOT_STEP_BYTES = 1024 * 1024;
+
+    private final Disk disk;
+    private final String name;
+    private final long bytes;
+    private long held = ABSENT;
+
+    /** A reserve that does not exist yet. */
+    public Reserve(Disk disk, String name, long bytes) {
+        this.name = name;
+        this.disk = disk;
+        this.bytes = bytes;
+    }
+
+    /** The reserve for leaders' first entries. It outlives a close, because another program may take any space that is released. */
+    public static Reserve forElections(Disk disk, long bytes) throws IOException {
+        Reserve reserve = new Reserve(disk, FileNames.ELECTION_RESERVE, bytes);
+        if (disk.list().contains(reserve.name)) {
+            try (DiskFile file = disk.open(reserve.name)) {
+                reserve.held = file.size();
+            }
+        }
+        return reserve;
+    }
+
+    /**
+     * Creates the file or grows it to its full size.
+     *
+     * @return false if the disk is too full; the file keeps its former size
+     */
+    public synchronized boolean ensure() throws IOException {
+        long before = held;
+        if (before >= bytes) {
+            return true;
+        }
+        try (DiskFile file = before == ABSENT ? disk.create(name) : disk.open(name)) {
+            held = bytes;
+            file.preallocate(bytes);
+            return true;
+        } catch (IOException e) {
+            if (!disk.isFull(e)) {
+                throw e;
+            }
+            shrinkTo(before);
+            return false;
+        }
+    }
+
+    /** Deletes the file, and returns whether it existed. */
+    public synchronized boolean release() throws IOException {
+        return shrinkTo(0);
+    }
+
+    /** Releases a part for a snapshot, and returns whether anything was left. */
+    public synchronized boolean lend() throws IOException {
+        return shrinkTo(held - SNAPSHOT_STEP_BYTES);
+    }
+
+    /**
+     * Grows a segment to exactly this size, using the reserve's space. Only the missing amount is released at a time,
+     * because another program may take any surplus.
+     *
+     * @throws DiskFullException if the reserve is used up; the segment has its former size
+     */
+    public synchronized void grow(DiskFile segment, long size) throws IOException {
+        long before = segment.size();
+        while (size > before) {
+            try {
+                segment.preallocate(size);
+                return;
+            } catch (IOException e) {
+                if (!disk.isFull(e)) {
+                    throw e;
+                }
+                if (!shrinkTo(held - (size - before))) {
+                    segment.truncate(before);
+                    throw new DiskFullException(e);
+                }
+            }
+        }
+    }
+
+    private boolean shrinkTo(long size) throws IOException {
+        if (held == ABSENT) {
+            return false;
+        }
+        if (size <= 0) {
+            held = ABSENT;
+            disk.delete(name);
+        } else {
+            held = size;
+            try (DiskFile file = disk.open(name)) {
+                file.truncate(size);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.raft.storage.file.io;
+
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import java.lang.invoke.MethodHandles;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates {@link CorruptionException}s. That class is exported but its constructor is not API, so it hands the constructor
+ * to this one when it is initialized.
+ */
+public record Corruption(Disk disk, String file, long offset, long index, String problem, String remedy) {
+
+    private static final String REMEDY =
+            "; do not run the node on this directory: it may have lost votes or acknowledged entries. Remove it from the cluster and add it again under a new id with an empty directory";
+
+    private static final String SNAPSHOT_REMEDY =
+            "; the corrupt data was not used; the next snapshot taken or received replaces it";
+
+    private static volatile @Nullable Function<Corruption, CorruptionException> constructor;
+
+    public static void register(Function<Corruption, CorruptionException> exceptionConstructor) {
+        constructor = exceptionConstructor;
+    }
+
+    /** Corruption that makes the log unreadable from this index on, or with index 0, corruption of another essential file. */
+    public static CorruptionException of(Disk disk, String file, long offset, long index, String problem) {
+        return new Corruption(disk, file, offset, index, problem, REMEDY).toException();
+    }
+
+    /** Corruption of a snapshot, which alone does not make the store unusable. */
+    public static CorruptionException ofSnapshot(Disk disk, String file, long offset, String problem) {
+        return new Corruption(disk, file, offset, 0, problem, SNAPSHOT_REMEDY).toException();
+    }
+
+    private CorruptionException toException() {
+        try {
+            MethodHandles.lookup().ensureInitialized(CorruptionException.class);
+        } catch (IllegalAccessException e) {
+            throw new AssertionError("the class is public", e);
+        }
+        return Objects.requireNonNull(constructor).apply(this);
+    }
+}

@@ -1,0 +1,84 @@
+package io.balsa.raft.storage.file.io;
+
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The file locks of this process. Thread-safe.
+ *
+ * <p>POSIX drops a process's lock when the process closes <em>any</em> descriptor of the file. So a file that is locked
+ * here is never opened again, and a channel that finds the file locked elsewhere in the JVM is never closed (ADR 0053).
+ */
+public final class FileLocks {
+
+    /** A server locks exclusively. An inspection takes a shared lock, which needs no write permission. */
+    public enum Mode {
+        EXCLUSIVE,
+        SHARED
+    }
+
+    private record Attempt(Object fileKey, Mode mode) {}
+
+    private static final Map<Object, FileChannel> HELD = new HashMap<>();
+
+    /**
+     * Channels that found the file locked by another class loader or by the application. The next attempt reuses them.
+     */
+    private static final Map<Attempt, FileChannel> PARKED = new HashMap<>();
+
+    private FileLocks() {}
+
+    /** Locks the file, or returns empty if it is in use. An exclusive lock creates a missing file. */
+    public static synchronized Optional<Closeable> tryLock(Path file, Mode mode) throws IOException {
+        if (mode == Mode.EXCLUSIVE && Files.notExists(file)) {
+            FileChannel.open(file, StandardOpenOption.CREATE, WRITE).close();
+        }
+        Object key = keyOf(file);
+        if (HELD.containsKey(key)) {
+            return Optional.empty();
+        }
+        Attempt attempt = new Attempt(key, mode);
+        FileChannel parked = PARKED.remove(attempt);
+        FileChannel channel = parked == null ? open(file, mode) : parked;
+        try {
+            if (channel.tryLock(0, Long.MAX_VALUE, mode == Mode.SHARED) != null) {
+                HELD.put(key, channel);
+                return Optional.of(() -> release(key, channel));
+            }
+            channel.close();
+        } catch (OverlappingFileLockException e) {
+            PARKED.put(attempt, channel);
+        } catch (IOException | RuntimeException | Error e) {
+            Closing.after(e, channel);
+            throw e;
+        }
+        return Optional.empty();
+    }
+
+    private static FileChannel open(Path file, Mode mode) throws IOException {
+        return mode == Mode.SHARED ? FileChannel.open(file, READ) : FileChannel.open(file, READ, WRITE);
+    }
+
+    private static synchronized void release(Object key, FileChannel channel) throws IOException {
+        HELD.remove(key, channel);
+        channel.close();
+    }
+
+    /** Device and inode; on systems without them, the real path. */
+    public static Object keyOf(Path file) throws IOException {
+        Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        return key == null ? file.toRealPath() : key;
+    }
+}

@@ -1,0 +1,137 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.StoreReport;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.InspectedDisk;
+import io.balsa.raft.storage.file.snapshot.SnapshotExamination;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One read-only pass over a single-group store. It uses the same readers as {@link StoreOpening}, but continues past
+ * the first corruption. Not thread-safe.
+ */
+public final class Examination {
+
+    private final InspectedDisk disk;
+    private final IdentityFile identity;
+    private final SnapshotExamination snapshots;
+    private final List<CorruptionException> refusals = new ArrayList<>();
+    private Optional<HardStateFound> hardState = Optional.empty();
+
+    private record HardStateFound(HardState state, long version, long logSynced) {}
+
+    /** The report, and the index with which the log's entries can be read. */
+    public record Found(StoreReport report, RunIndex index) {}
+
+    public Examination(InspectedDisk disk, IdentityFile identity) {
+        this.disk = disk;
+        this.identity = identity;
+        this.snapshots = new SnapshotExamination(disk, identity.identity());
+    }
+
+    /**
+     * Reads the hard state, the log and the snapshot headers.
+     *
+     * @param wholeSnapshots whether to verify the snapshots' contents too
+     */
+    public Found examine(boolean wholeSnapshots, InspectedDisk.Progress progress) throws IOException {
+        List<String> files = disk.list();
+        long logBytes = disk.sizeOf(files.stream().filter(FileNames::isSegment).toList());
+        long snapshotBytes = wholeSnapshots ? snapshots.snapshotBytes(files) : 0;
+        disk.reportTo(progress, logBytes + snapshotBytes);
+        readHardState(files);
+        LogRecovery recovery = new LogRecovery(
+                disk, owner(), hardState.map(HardStateFound::logSynced).orElse(0L));
+        Optional<RecoveredLog> log = replay(recovery, files);
+        List<StoreReport.Snapshot> found = snapshots.readSnapshots(files, wholeSnapshots);
+        if (log.isPresent()) {
+            requireCovered(log.get());
+        }
+        int segments = (int) files.stream().filter(FileNames::isSegment).count();
+        StoreReport report = new StoreReport(
+                owner(),
+                identity.initialMembership(),
+                disk.isInUse(),
+                hardState.map(HardStateFound::state),
+                logOf(recovery.replayed(), segments, logBytes),
+                found,
+                refusals,
+                snapshots.corruptSnapshots());
+        return new Found(report, recovery.replayed().index());
+    }
+
+    private NodeIdentity owner() {
+        return identity.identity();
+    }
+
+    private void readHardState(List<String> files) throws IOException {
+        try (HardStateFile file = StoreOpening.openHardState(disk, owner(), files)) {
+            hardState = Optional.of(new HardStateFound(file.state(), file.version(), file.logSynced()));
+        } catch (CorruptionException e) {
+            refusals.add(e);
+        }
+    }
+
+    /** Replays the log. Returns empty if it is corrupt; {@code recovery} then holds the intact prefix. */
+    private Optional<RecoveredLog> replay(LogRecovery recovery, List<String> files) throws IOException {
+        try {
+            RecoveredLog log = recovery.recover(files);
+            requireStillThere(List.of(FileNames.segment(log.active().base())));
+            if (hardState.isPresent()) {
+                StoreOpening.requireNewest(disk, hardState.get().version, log);
+            }
+            return Optional.of(log);
+        } catch (CorruptionException e) {
+            if (!disk.isInUse()) { // a write in progress can look like corruption
+                refusals.add(e);
+            }
+            requireStillThere(files.stream().filter(FileNames::isSegment).toList());
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * A running node reuses compacted segments, so a segment that has disappeared may have shown a false end of the
+     * log.
+     */
+    private void requireStillThere(List<String> segments) throws IOException {
+        if (disk.isInUse() && !disk.list().containsAll(segments)) {
+            throw new IOException("a segment was deleted during the read");
+        }
+    }
+
+    private void requireCovered(RecoveredLog log) {
+        try {
+            log.requireCovered(disk, snapshots.newest(), snapshots.newerCorrupt());
+        } catch (CorruptionException e) {
+            if (!disk.isInUse()) {
+                refusals.add(e);
+            }
+        }
+    }
+
+    private static StoreReport.Log logOf(LogRecovery.Replayed log, int segments, long bytes) {
+        List<LogEntry> memberships = log.summary().memberships();
+        return new StoreReport.Log(
+                log.summary().base(),
+                log.summary().last(),
+                segments,
+                bytes,
+                log.tally().runs(),
+                log.tally().tornRuns(),
+                log.tally().closed(),
+                memberships.stream()
+                        .reduce((earlier, later) -> later)
+                        .map(entry ->
+                                new StoreReport.LoggedMembership(entry.position(), Membership.decode(entry.data()))));
+    }
+}

@@ -1,0 +1,282 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.io.Corruption;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Replays the log, finds its end, and decides whether that end is a torn tail or corruption. Writes nothing.
+ *
+ * <p>The log ends before the first invalid record. If the hard state or any intact record header, even a later one,
+ * shows that a higher offset was durable, then synced data is lost and the log is corrupt. Otherwise the rest was being
+ * written during a crash and was never acknowledged.
+ *
+ * <p>After corruption, {@link #remains} returns the part that is still usable.
+ */
+final class LogRecovery {
+
+    private final Disk disk;
+    private final NodeIdentity identity;
+    private final RunIndex index = new RunIndex();
+    private final LogSummary summary = new LogSummary();
+    private final SegmentScan.Memory memory = new SegmentScan.Memory();
+    private final List<SegmentHeader> entered = new ArrayList<>(); // the segments replayed, fully or in part
+    private boolean complete; // the log was replayed without corruption
+    private boolean continued; // the last record leads to the next segment
+    private long end;
+    private long endOfTornTail;
+    private int chain;
+    private long synced;
+    private long hardStateVersion;
+    private long runs;
+    private int tornRuns;
+    private boolean closed;
+    private boolean unreadableEnd; // the record at the end may have been acknowledged, so it is no torn write
+
+    /** Prepares the recovery of a log that, according to the hard state, was durable up to {@code synced}. */
+    LogRecovery(Disk disk, NodeIdentity identity, long synced) {
+        this.disk = disk;
+        this.identity = identity;
+        this.synced = synced;
+    }
+
+    RecoveredLog recover(List<String> files) throws IOException {
+        List<String> names = segmentsOf(files);
+        if (names.isEmpty()) {
+            throw corrupt(FileNames.segment(0), 0, "the segment is missing");
+        }
+        startAt(readHeader(names.get(0)));
+        while (replay(active())) {
+            continued = true;
+            enter(requireSegmentAt(end, names));
+        }
+        List<SegmentHeader> unused = new ArrayList<>();
+        for (String later : names.subList(entered.size(), names.size())) {
+            unused.add(readHeader(later));
+        }
+        searchTail(this::observeTorn);
+        for (SegmentHeader later : unused) {
+            search(later);
+        }
+        requireNothingLost(active(), unused);
+        complete = true;
+        return recovered(unused, synced);
+    }
+
+    private RecoveredLog recovered(List<SegmentHeader> unused, long durable) {
+        RecoveredLog.Tally tally = new RecoveredLog.Tally(runs, tornRuns, closed);
+        return new RecoveredLog(
+                index,
+                summary,
+                tally,
+                List.copyOf(entered),
+                unused,
+                end,
+                endOfTornTail,
+                chain,
+                durable,
+                hardStateVersion);
+    }
+
+    /**
+     * The log up to the corruption that {@link #recover} found, or all of it if only a snapshot is corrupt. Writes
+     * nothing.
+     */
+    LogRemains remains(List<String> files) throws IOException {
+        if (complete) {
+            return new LogRemains(recovered(List.of(), synced), false, List.of(), Optional.of(summary.last()));
+        }
+        LostTail tail = new LostTail(synced);
+        List<String> names = segmentsOf(files);
+        if (!entered.isEmpty()) {
+            walk(active(), end, tail);
+            searchTail(header -> {});
+        }
+        List<String> later = names.subList(Math.min(entered.size(), names.size()), names.size());
+        for (String name : later) {
+            long base = FileNames.baseOf(name);
+            walk(new SegmentHeader(identity, base, LogPosition.ZERO, 0), base + SegmentHeader.BYTES, tail);
+        }
+        hardStateVersion = Math.max(hardStateVersion, tail.hardStateVersion());
+        return new LogRemains(recovered(List.of(), Math.min(synced, end)), continued, later, tail.last());
+    }
+
+    private void walk(SegmentHeader segment, long from, LostTail tail) throws IOException {
+        try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
+            scan.walkFrom(from, tail);
+            tail.mayReach(scan.endOfUnreadable());
+        }
+    }
+
+    private static List<String> segmentsOf(List<String> files) {
+        return files.stream().filter(FileNames::isSegment).sorted().toList();
+    }
+
+    private SegmentHeader active() {
+        return entered.get(entered.size() - 1);
+    }
+
+    /**
+     * The replayed part of the log, up to any corruption.
+     *
+     * @param index the locations of the runs
+     * @param summary the positions, terms and memberships
+     * @param tally the statistics of the replay
+     */
+    record Replayed(RunIndex index, LogSummary summary, RecoveredLog.Tally tally) {}
+
+    /** The part that {@link #recover} has replayed, whether it returned or threw. */
+    Replayed replayed() {
+        return new Replayed(index, summary, new RecoveredLog.Tally(runs, tornRuns, closed));
+    }
+
+    private SegmentHeader readHeader(String name) throws IOException {
+        SegmentHeader header =
+                SegmentHeader.read(disk, name).orElseThrow(() -> corrupt(name, 0, "the segment header is corrupt"));
+        if (!header.identity().equals(identity)) {
+            throw corrupt(name, 0, "the segment belongs to another store, " + header.identity());
+        }
+        if (header.base() != FileNames.baseOf(name)) {
+            throw corrupt(name, 0, "the segment header does not match the file name");
+        }
+        return header;
+    }
+
+    /** Starts at the oldest existing segment. The caller checks that a snapshot covers everything before it. */
+    private void startAt(SegmentHeader first) {
+        entered.add(first);
+        end = first.base();
+        chain = first.chain();
+        restartAfter(first.before());
+    }
+
+    /**
+     * Enters the next segment. If it does not follow the last entry, a snapshot has replaced the log, which restarts
+     * here.
+     */
+    private void enter(SegmentHeader segment) {
+        entered.add(segment);
+        continued = false;
+        if (!segment.before().equals(summary.last())) {
+            restartAfter(segment.before());
+        }
+    }
+
+    private void restartAfter(LogPosition position) {
+        summary.restartAfter(position);
+        index.restartAfter(position.index());
+    }
+
+    /** Reads the header of the segment that a CONTINUED record leads to, which must exist. */
+    private SegmentHeader requireSegmentAt(long base, List<String> names) throws IOException {
+        String name = FileNames.segment(base);
+        if (!names.contains(name)) {
+            throw corrupt(name, 0, "the segment is missing");
+        }
+        SegmentHeader segment = readHeader(name);
+        if (segment.chain() != chain) {
+            throw corrupt(name, 0, "the segment does not continue the one before it");
+        }
+        return segment;
+    }
+
+    /**
+     * Replays a segment up to its end or its first invalid record. Returns whether the log continues in the next one.
+     */
+    private boolean replay(SegmentHeader segment) throws IOException {
+        try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
+            end = segment.base() + SegmentHeader.BYTES;
+            while (true) {
+                Optional<RecordHeader> header = scan.headerAt(end).filter(intact -> intact.chain() == chain);
+                if (header.isEmpty()) {
+                    unreadableEnd = scan.isUnreadable(end, RecordHeader.BYTES);
+                    return false;
+                }
+                int chainValue = scan.chainValueAt(end);
+                if (!replayBody(scan, header.get())) {
+                    unreadableEnd = scan.isUnreadable(end, header.get().recordBytes());
+                    return false;
+                }
+                observe(header.get());
+                closed = header.get().kind() == RecordKind.CLOSED;
+                chain = chainValue;
+                end += header.get().recordBytes();
+                if (header.get().kind() == RecordKind.CONTINUED) {
+                    return true;
+                }
+            }
+        }
+    }
+
+    private boolean replayBody(SegmentScan scan, RecordHeader header) throws IOException {
+        if (header.kind() != RecordKind.RUN) {
+            return true;
+        }
+        Optional<EntryRun> run = scan.runOf(header);
+        run.ifPresent(whole -> {
+            if (whole.firstIndex() > summary.last().index() + 1) {
+                throw corrupt(scan.name(), scan.positionOf(end), "entries are missing before " + whole);
+            }
+            runs++;
+            index.add(whole, end);
+            summary.add(whole);
+        });
+        return run.isPresent();
+    }
+
+    private void searchTail(Consumer<RecordHeader> found) throws IOException {
+        try (SegmentScan scan = SegmentScan.open(disk, active(), memory)) {
+            endOfTornTail = scan.endOfTornTail(end, found);
+        }
+    }
+
+    private void search(SegmentHeader unused) throws IOException {
+        try (SegmentScan scan = SegmentScan.open(disk, unused, memory)) {
+            scan.searchFrom(unused.base() + SegmentHeader.BYTES, this::observeTorn);
+        }
+    }
+
+    private void observeTorn(RecordHeader header) {
+        tornRuns += header.kind() == RecordKind.RUN ? 1 : 0;
+        observe(header);
+    }
+
+    /**
+     * Records which log offset and hard-state version a header shows to be durable, even if its record is then dropped.
+     */
+    private void observe(RecordHeader header) {
+        synced = Math.max(synced, header.synced());
+        hardStateVersion = Math.max(hardStateVersion, header.hardStateVersion());
+    }
+
+    private void requireNothingLost(SegmentHeader active, List<SegmentHeader> unused) {
+        String file = FileNames.segment(active.base());
+        if (unreadableEnd) {
+            throw corrupt(file, end - active.base(), "the log record is unreadable");
+        }
+        if (synced > end) {
+            throw corrupt(
+                    file,
+                    end - active.base(),
+                    "the log ends here, but at least " + (synced - end) + " more bytes were durable");
+        }
+        // A crash leaves at most one unused segment, because the next is created only when the previous one is
+        // complete.
+        if (unused.size() > 1) {
+            throw corrupt(file, end - active.base(), "the log ends here, but later segments exist");
+        }
+    }
+
+    private CorruptionException corrupt(String file, long offset, String problem) {
+        return Corruption.of(disk, file, offset, summary.last().index() + 1, problem);
+    }
+}

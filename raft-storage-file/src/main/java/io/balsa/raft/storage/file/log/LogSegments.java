@@ -1,0 +1,88 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.FileWatch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The log's segment files. The last is the active one, which takes the appends. Not thread-safe. */
+final class LogSegments {
+
+    private final Disk disk;
+    private final LogReader reader;
+    private final RunIndex index;
+    private final List<SegmentHeader> segments;
+    private final SpareSegments spares;
+    private final FileWatch watch;
+    private boolean nameUnsynced;
+
+    LogSegments(
+            Disk disk,
+            LogReader reader,
+            RunIndex index,
+            List<SegmentHeader> segments,
+            SpareSegments spares,
+            FileWatch watch)
+            throws IOException {
+        this.disk = disk;
+        this.reader = reader;
+        this.index = index;
+        this.segments = new ArrayList<>(segments);
+        this.spares = spares;
+        this.watch = watch;
+        watch.watch(activeName());
+    }
+
+    SpareSegments spares() {
+        return spares;
+    }
+
+    /** Makes this segment the active one. */
+    void add(SegmentHeader segment) throws IOException {
+        watch.forget(activeName());
+        segments.add(segment);
+        reader.addSegment(segment.base());
+        watch.watch(activeName());
+    }
+
+    private String activeName() {
+        return FileNames.segment(segments.get(segments.size() - 1).base());
+    }
+
+    /**
+     * Removes the oldest segments whose entries all lie at or below this index, but never the active one. Readers lose
+     * access to a segment before its file is deleted or reused.
+     */
+    void compact(long upTo) throws IOException {
+        int kept = 0;
+        for (int i = 1; i < segments.size(); i++) {
+            if (segments.get(i).before().index() <= upTo) {
+                kept = i;
+            }
+        }
+        if (kept == 0) {
+            return;
+        }
+        long base = segments.get(kept).base();
+        index.dropBefore(base);
+        reader.dropSegmentsBefore(base);
+        List<SegmentHeader> old = segments.subList(0, kept);
+        for (SegmentHeader segment : old) {
+            remove(FileNames.segment(segment.base()));
+        }
+        old.clear();
+    }
+
+    /** Deletes or recycles a segment. The previous removal is made durable first, so that a crash leaves no gap. */
+    private void remove(String segment) throws IOException {
+        if (nameUnsynced) {
+            disk.syncDirectory();
+        }
+        if (!spares.keep(segment)) {
+            disk.delete(segment);
+        }
+        nameUnsynced = true;
+    }
+}

@@ -1,0 +1,301 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.HeaderChecksum;
+import io.balsa.raft.storage.file.directory.NewFile;
+import io.balsa.raft.storage.file.directory.Preallocation;
+import io.balsa.raft.storage.file.directory.Reserve;
+import io.balsa.raft.storage.file.io.Closing;
+import io.balsa.raft.storage.file.io.DiskFullException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Appends records to the log. They are staged in a direct buffer and written when it is full or a sync is due, so a
+ * batch costs one write and one sync. Not thread-safe.
+ */
+final class LogWriter implements Closeable {
+
+    private static final int STAGING_BYTES = 256 * 1024;
+    private static final ByteBuffer PADDING = ByteBuffer.allocate(RecordHeader.ALIGNMENT);
+
+    private final Disk disk;
+    private final NodeIdentity identity;
+    private final long segmentBytes;
+    private final RunIndex index;
+    private final LogSegments segments;
+    private final SpareSegments spares;
+    private final ByteBuffer staging;
+    private final Reserve reserve;
+    private final Reserve forElections;
+    private final Preallocation preallocation;
+    private final HeaderChecksum checksum;
+    private final ByteBuffer headerBytes = ByteBuffer.allocate(RecordHeader.BYTES);
+
+    private DiskFile file;
+    private long base; // of the active segment
+    private long written; // the file position of the next write
+    private long allocated; // size of the file
+    private boolean unforced;
+    private int chain;
+    private long synced; // global offset
+    private LogPosition last;
+
+    /** Creates a writer that appends at the end of the recovered log. */
+    LogWriter(Disk disk, NodeIdentity identity, long segmentBytes, RecoveredLog log, LogSegments segments)
+            throws IOException {
+        this.disk = disk;
+        this.identity = identity;
+        this.segmentBytes = segmentBytes;
+        this.index = log.index();
+        this.segments = segments;
+        this.spares = segments.spares();
+        this.staging = ByteBuffer.allocateDirect((int) Math.min(STAGING_BYTES, segmentBytes));
+        this.reserve = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
+        this.forElections = Reserve.forElections(disk, Preallocation.electionReserve(segmentBytes));
+        this.preallocation = new Preallocation(segmentBytes);
+        this.checksum = new HeaderChecksum(identity.storeId());
+        this.base = log.active().base();
+        this.written = log.end() - base;
+        this.chain = log.chain();
+        this.synced = log.end();
+        this.last = log.summary().last();
+        this.file = disk.open(FileNames.segment(base));
+        this.allocated = sizeOf(file);
+    }
+
+    private static long sizeOf(DiskFile file) throws IOException {
+        try {
+            return file.size();
+        } catch (IOException | RuntimeException | Error e) {
+            Closing.after(e, file);
+            throw e;
+        }
+    }
+
+    /** Global offset up to which the log is durable. */
+    long synced() {
+        return synced;
+    }
+
+    /** Whether the reserve files exist or can be created. They let writes in flight finish on a full disk. */
+    boolean hasRoom() throws IOException {
+        boolean available = ensureReserves();
+        while (!available && spares.release()) {
+            available = ensureReserves();
+        }
+        return available;
+    }
+
+    private boolean ensureReserves() throws IOException {
+        return forElections.ensure() && reserve.ensure();
+    }
+
+    /** Releases some space for a snapshot, and returns whether there was any. Any thread may call it. */
+    boolean lendSpace() throws IOException {
+        return spares.release() || reserve.lend();
+    }
+
+    /**
+     * Appends a run. Disk space is allocated first, for the run and for a CONTINUED or CLOSED record after it.
+     *
+     * @throws DiskFullException if the disk is full; the log is unchanged
+     */
+    void append(EntryRun run, long hardStateVersion) throws IOException {
+        try {
+            allocate(run, hardStateVersion);
+        } catch (DiskFullException e) {
+            if (!Preallocation.mayUseElectionReserve(run)) {
+                throw e;
+            }
+            forElections.grow(file, position() + RecordHeader.recordBytes(run.sizeBytes()) + RecordHeader.BYTES);
+            allocated = file.size();
+        }
+        long offset = end();
+        index.addStaged(run, offset);
+        RecordHeader header = new RecordHeader(
+                RecordKind.RUN, run.sizeBytes(), offset, synced, hardStateVersion, chain, run.checksum());
+        stageHeader(header);
+        stage(run.encoded(), run.sizeBytes());
+        stage(PADDING, (int) (header.recordBytes() - RecordHeader.BYTES - run.sizeBytes()));
+        last = run.lastPosition();
+        if (!staging.hasRemaining() || run.sizeBytes() >= staging.capacity()) {
+            flush();
+        }
+    }
+
+    private void allocate(EntryRun run, long hardStateVersion) throws IOException {
+        boolean begun = position() > SegmentHeader.BYTES;
+        if (begun && position() + RecordHeader.recordBytes(run.sizeBytes()) > segmentBytes) {
+            continueInNextSegment(last, hardStateVersion);
+        }
+        ensureCapacity(RecordHeader.recordBytes(run.sizeBytes()));
+    }
+
+    /** Makes all records durable. */
+    void sync() throws IOException {
+        flush();
+        if (unforced) {
+            file.force();
+            unforced = false;
+            preallocation.onSync(end() - synced);
+        }
+        synced = end();
+    }
+
+    /**
+     * Durably appends the CLOSED record of a clean shutdown.
+     *
+     * @throws DiskFullException if the disk is too full for it; all earlier records are durable
+     */
+    void markClosed(long hardStateVersion) throws IOException {
+        spares.releaseAll();
+        reserve.release();
+        sync();
+        ensureCapacity(0);
+        stageHeader(mark(RecordKind.CLOSED, hardStateVersion));
+        sync();
+    }
+
+    /**
+     * Durably drops all entries, so that the log begins after this position.
+     *
+     * @throws DiskFullException if the disk is full; the log is unchanged
+     */
+    void restartAfter(LogPosition position, long hardStateVersion) throws IOException {
+        continueInNextSegment(position, hardStateVersion);
+        index.restartAfter(position.index());
+        last = position;
+    }
+
+    /**
+     * Starts the next segment. The segment is made durable, then the CONTINUED record that leads to it, and only then
+     * is it written to. Recovery can therefore treat a CONTINUED record without its segment as corruption, and likewise
+     * records in a segment that no such record leads to.
+     *
+     * @throws DiskFullException if the disk is too full for the segment and the record; the log is unchanged
+     */
+    private void continueInNextSegment(LogPosition before, long hardStateVersion) throws IOException {
+        sync();
+        ensureCapacity(0); // a CLOSED record may have used the space kept for this one
+        RecordHeader mark = mark(RecordKind.CONTINUED, hardStateVersion);
+        int nextChain = RecordHeader.chainValueOf(mark.encode(headerBytes, checksum));
+        SegmentHeader header = new SegmentHeader(identity, end() + mark.recordBytes(), before, nextChain);
+        String name = FileNames.segment(header.base());
+        DiskFile next = prepare(name, header);
+        try {
+            NewFile.publish(disk, name);
+            disk.syncDirectory();
+            stageHeader(mark);
+            sync();
+            segments.add(header);
+            file.close();
+        } catch (IOException | RuntimeException | Error e) {
+            Closing.after(e, next);
+            throw e;
+        }
+        file = next;
+        base = header.base();
+        written = SegmentHeader.BYTES;
+        allocated = next.size();
+        synced = end();
+    }
+
+    /** Creates the next segment under its temporary name. No later step can fail for lack of space. */
+    private DiskFile prepare(String name, SegmentHeader header) throws IOException {
+        while (true) {
+            try {
+                return spares.moveTo(name)
+                        ? NewFile.overwrite(disk, name, header.inReusedFile().encode(), segmentBytes)
+                        : NewFile.prepare(disk, name, header.encode(), Preallocation.first(segmentBytes));
+            } catch (DiskFullException e) {
+                if (!releaseSpace()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Grows the segment to fit a record of this size and one record without a body. */
+    private void ensureCapacity(long recordBytes) throws IOException {
+        long needed = position() + recordBytes + RecordHeader.BYTES;
+        while (needed > allocated) {
+            long size = preallocation.grown(allocated, needed);
+            try {
+                file.preallocate(size);
+                allocated = size;
+            } catch (IOException e) {
+                if (!disk.isFull(e)) {
+                    throw e;
+                }
+                file.truncate(allocated); // release the partial allocation, which other files may need
+                if (!releaseSpace()) {
+                    throw new DiskFullException(e);
+                }
+            }
+        }
+    }
+
+    /** Releases a spare segment or, if none is left, the reserve. Returns whether there was either. */
+    private boolean releaseSpace() throws IOException {
+        return spares.release() || reserve.release();
+    }
+
+    private RecordHeader mark(RecordKind kind, long hardStateVersion) {
+        return new RecordHeader(kind, 0, end(), synced, hardStateVersion, chain, 0);
+    }
+
+    private void stageHeader(RecordHeader header) throws IOException {
+        ByteBuffer encoded = header.encode(headerBytes, checksum);
+        chain = RecordHeader.chainValueOf(encoded);
+        stage(encoded, RecordHeader.BYTES);
+    }
+
+    private void stage(ByteBuffer bytes, int count) throws IOException {
+        int from = 0;
+        while (from < count) {
+            if (!staging.hasRemaining()) {
+                write();
+            }
+            int length = Math.min(count - from, staging.remaining());
+            staging.put(staging.position(), bytes, from, length).position(staging.position() + length);
+            from += length;
+        }
+    }
+
+    private void flush() throws IOException {
+        if (staging.position() > 0) {
+            write();
+        }
+        index.flushed();
+    }
+
+    private void write() throws IOException {
+        long needed = position();
+
+        unforced = true;
+        file.writeAll(staging.flip(), written);
+        written = needed;
+        staging.clear();
+    }
+
+    /** The file position of the next record. */
+    private long position() {
+        return written + staging.position();
+    }
+
+    private long end() {
+        return base + position();
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close(); // after a failure the reserve file remains, and the next startup deletes it
+    }
+}

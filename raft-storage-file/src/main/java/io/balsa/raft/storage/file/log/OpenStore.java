@@ -1,0 +1,59 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.storage.file.directory.FileWatch;
+import io.balsa.raft.storage.file.io.Closing;
+import io.balsa.raft.storage.file.snapshot.Snapshots;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Deque;
+
+/**
+ * A single-group store that is locked and recovered. Its methods are the writes that involve both the log and the hard state.
+ *
+ * @param state the state that recovery found
+ * @param open the resources to close, in order
+ */
+public record OpenStore(
+        StoredState state,
+        Recovery recovery,
+        HardStateFile hardState,
+        StoredLog log,
+        Snapshots snapshots,
+        Scrubber scrubber,
+        FileWatch watch,
+        Deque<Closeable> open)
+        implements Closeable {
+
+    public void writeHardState(HardState next) throws IOException {
+        if (!next.equals(hardState.state())) {
+            hardState.write(next, log.synced());
+        }
+    }
+
+    public void append(EntryRun run) throws IOException {
+        log.append(run, hardState.version());
+    }
+
+    public void install(LogPosition snapshot) throws IOException {
+        log.install(snapshot, hardState.version());
+    }
+
+    /** Durably records a clean shutdown, in both the log and the hard state. */
+    public void markClosed() throws IOException {
+        log.markClosed(hardState.version());
+        hardState.writeClosed(log.synced());
+    }
+
+    /** Closes the files and releases the lock. Writes nothing. */
+    @Override
+    public void close() throws IOException {
+        Closing.all(new ArrayList<>(open));
+        open.clear();
+    }
+}

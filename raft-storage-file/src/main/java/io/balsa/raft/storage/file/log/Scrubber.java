@@ -1,0 +1,216 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.Scrub;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.io.Corruption;
+import io.balsa.raft.storage.file.snapshot.Snapshots;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rereads the finished log segments and the newest snapshot in small steps, to find latent corruption. A finding is
+ * reported at every step until its file is gone. One thread calls it, concurrently with the writers.
+ */
+public final class Scrubber implements Closeable {
+
+    private static final int STEP_BYTES = 256 * 1024;
+    private static final long ROUND_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Disk disk;
+    private final NodeIdentity identity;
+    private final StoredLog log;
+    private final Snapshots snapshots;
+    private final long bytesPerSecond;
+    private final SegmentScan.Memory memory = new SegmentScan.Memory();
+    private ByteBuffer buffer = ByteBuffer.allocate(0); // allocated when a snapshot is first scrubbed
+    private final Deque<Long> segments = new ArrayDeque<>(); // still to be read in this round
+    private @Nullable SegmentScan segment; // the one being read, if any
+    private long base;
+    private long next; // global offset of the next record in it
+    private int chain;
+    private @Nullable SnapshotSource snapshot; // the one being read, if any
+    private long position;
+    private long generation; // of the snapshots, when this one was opened
+    private boolean snapshotRead; // whether this round has reached the snapshot
+    private Optional<Found> found = Optional.empty();
+
+    /** Corruption in a snapshot or, if that is empty, in a segment. */
+    private record Found(CorruptionException corruption, long segment, Optional<LogPosition> snapshot) {}
+
+    Scrubber(Disk disk, NodeIdentity identity, StoredLog log, Snapshots snapshots, long bytesPerSecond) {
+        this.disk = disk;
+        this.identity = identity;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Verifies the next portion. */
+    public Scrub step() throws IOException {
+        if (bytesPerSecond == 0) {
+            return Scrub.NEVER;
+        }
+        if (hasFinding()) {
+            return report();
+        }
+        long read = segment == null && snapshot == null ? beginNext() : readSome();
+        long pause = read == 0 ? ROUND_PAUSE_NANOS : TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
+        return hasFinding() ? report() : new Scrub(pause, Optional.empty());
+    }
+
+    private boolean hasFinding() {
+        found = found.filter(current ->
+                current.snapshot.isPresent() ? generation == snapshots.generation() : log.hasSegment(current.segment));
+        return found.isPresent();
+    }
+
+    private Scrub report() {
+        Found current = found.orElseThrow();
+        long lastIndex = current.snapshot.isPresent() ? 0 : log.lastIndexOf(current.segment);
+        return new Scrub(ROUND_PAUSE_NANOS, Optional.of(new Scrub.Damage(current.corruption.finding(), lastIndex)));
+    }
+
+    /** Opens the next file. A round covers the segments in order, then the newest snapshot. */
+    private long beginNext() throws IOException {
+        if (!segments.isEmpty()) {
+            base = segments.remove();
+            return open();
+        }
+        generation = snapshots.generation();
+        Optional<LogPosition> newest = snapshotRead ? Optional.empty() : snapshots.newest();
+        snapshotRead = newest.isPresent();
+        if (newest.isPresent()) {
+            position = 0;
+            return open(newest.get());
+        }
+        segments.addAll(log.finishedSegments());
+        return 0;
+    }
+
+    private long open() throws IOException {
+        try {
+            SegmentHeader header =
+                    SegmentHeader.read(disk, FileNames.segment(base)).orElse(null);
+            if (header == null || !header.identity().equals(identity) || header.base() != base) {
+                recordCorruption(FileNames.segment(base), 0, "the segment header is corrupt");
+                return SegmentHeader.BYTES;
+            }
+            segment = SegmentScan.open(disk, header, memory);
+            next = base + SegmentHeader.BYTES;
+            chain = header.chain();
+            return SegmentHeader.BYTES;
+        } catch (IOException e) {
+            requireGone(e);
+            return 0;
+        }
+    }
+
+    private long open(LogPosition last) throws IOException {
+        try {
+            snapshot = snapshots.open(last).orElse(null);
+            return SegmentHeader.BYTES;
+        } catch (CorruptionException e) {
+            found = Optional.of(new Found(e, 0, Optional.of(last)));
+            return SegmentHeader.BYTES;
+        } catch (IOException e) {
+            if (snapshots.isNewest(last)) {
+                throw e;
+            }
+            return 0; // a newer snapshot has replaced it
+        }
+    }
+
+    private long readSome() throws IOException {
+        SegmentScan scan = segment;
+        return scan != null ? readSegment(scan) : readSnapshot();
+    }
+
+    private long readSegment(SegmentScan scan) throws IOException {
+        long from = next;
+        try {
+            while (next - from < STEP_BYTES) {
+                Optional<RecordHeader> header = scan.headerAt(next).filter(intact -> intact.chain() == chain);
+                if (header.isEmpty()
+                        || (header.get().kind() == RecordKind.RUN
+                                && scan.runOf(header.get()).isEmpty())) {
+                    recordCorruption(scan.name(), scan.positionOf(next), "the log record is corrupt");
+                    endSegment();
+                    break;
+                }
+                chain = scan.chainValueAt(next);
+                next += header.get().recordBytes();
+                if (header.get().kind() == RecordKind.CONTINUED) {
+                    endSegment();
+                    break;
+                }
+            }
+        } catch (IOException e) {
+            endSegment();
+            requireGone(e);
+        }
+        return Math.max(1, next - from);
+    }
+
+    private void endSegment() throws IOException {
+        SegmentScan scan = segment;
+        segment = null;
+        if (scan != null) {
+            scan.close();
+        }
+    }
+
+    private void recordCorruption(String file, long offset, String problem) {
+        if (log.hasSegment(base)) {
+            log.onCorruptSegment(file);
+            found = Optional.of(new Found(Corruption.of(disk, file, offset, 0, problem), base, Optional.empty()));
+        }
+    }
+
+    private void requireGone(IOException failure) throws IOException {
+        if (log.hasSegment(base)) {
+            throw failure;
+        }
+    }
+
+    private long readSnapshot() {
+        SnapshotSource reader = snapshot;
+        if (reader == null) {
+            return 0;
+        }
+        LogPosition last = reader.info().last();
+        int read = 0;
+        try {
+            buffer = buffer.capacity() == 0 ? ByteBuffer.allocate(STEP_BYTES) : buffer;
+            read = reader.read(position, buffer.clear());
+            position += read;
+        } catch (CorruptionException e) {
+            found = Optional.of(new Found(e, 0, Optional.of(last)));
+        }
+        if (read <= 0 || found.isPresent()) {
+            snapshot = null;
+            reader.close();
+        }
+        return Math.max(1, read);
+    }
+
+    @Override
+    public void close() throws IOException {
+        endSegment();
+        SnapshotSource reader = snapshot;
+        snapshot = null;
+        if (reader != null) {
+            reader.close();
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.io.BadBlocks;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads a segment sequentially through a window. Writes nothing. Not thread-safe. */
+final class SegmentScan implements Closeable {
+
+    private static final int FIRST_WINDOW_BYTES = 16 * 1024;
+    private static final int MAX_WINDOW_BYTES = 256 * 1024;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    private static final ByteBuffer ZEROS =
+            ByteBuffer.allocate(FIRST_WINDOW_BYTES).asReadOnlyBuffer();
+
+    private final DiskFile file;
+    private final SegmentHeader segment;
+    private final long size;
+    private final Memory memory;
+    private final BadBlocks badBlocks = new BadBlocks();
+    private ByteBuffer window = EMPTY;
+    private long windowAt;
+
+    /**
+     * A read buffer that consecutive scans share. It grows with use, so that a small log needs little memory and a
+     * large one few reads.
+     */
+    static final class Memory {
+
+        private ByteBuffer bytes = EMPTY;
+        private int windowBytes = FIRST_WINDOW_BYTES;
+
+        private ByteBuffer take(long wanted, long available) {
+            int length = (int) Math.min(Math.max(windowBytes, wanted), available);
+            windowBytes = Math.min(2 * windowBytes, MAX_WINDOW_BYTES);
+            if (bytes.capacity() < length) {
+                bytes = ByteBuffer.allocate(length);
+            }
+            return bytes.clear().limit(length);
+        }
+    }
+
+    private SegmentScan(DiskFile file, SegmentHeader segment, Memory memory) throws IOException {
+        this.file = file;
+        this.segment = segment;
+        this.memory = memory;
+        this.size = file.size();
+    }
+
+    static SegmentScan open(Disk disk, SegmentHeader segment, Memory memory) throws IOException {
+        DiskFile file = disk.open(FileNames.segment(segment.base()));
+        try {
+            return new SegmentScan(file, segment, memory);
+        } catch (IOException | RuntimeException e) {
+            try (file) {
+                throw e;
+            }
+        }
+    }
+
+    String name() {
+        return FileNames.segment(segment.base());
+    }
+
+    /** Converts a global offset to a position in the file. */
+    long positionOf(long offset) {
+        return offset - segment.base();
+    }
+
+    /** The record header at this global offset, if there is an intact one. */
+    Optional<RecordHeader> headerAt(long offset) throws IOException {
+        ByteBuffer bytes = bytes(positionOf(offset), RecordHeader.BYTES);
+        return RecordHeader.decode(bytes, 0, offset, segment.identity().storeId());
+    }
+
+    /** Whether an earlier read of these bytes failed. */
+    boolean isUnreadable(long offset, long length) {
+        return badBlocks.overlaps(positionOf(offset), length);
+    }
+
+    /** The global offset after the last bad block that was found; 0 if there is none. */
+    long endOfUnreadable() {
+        return badBlocks.isEmpty() ? 0 : segment.base() + badBlocks.end();
+    }
+
+    /** The chain value of the record at this global offset, whose header must be intact. */
+    int chainValueAt(long offset) throws IOException {
+        return RecordHeader.chainValueOf(bytes(positionOf(offset), RecordHeader.BYTES));
+    }
+
+    /**
+     * Returns the global offset at which the torn tail ends, and passes the intact headers in the tail to
+     * {@code found}.
+     *
+     * <p>In a new file, the tail ends with the last non-zero bytes. A recycled file is full of stale records, which
+     * carry other offsets and are never valid here. Its tail ends with the last record that has an intact header, or
+     * with a torn header at {@code end}.
+     */
+    long endOfTornTail(long end, Consumer<RecordHeader> found) throws IOException {
+        boolean begun = RecordHeader.isBegun(bytes(positionOf(end), RecordHeader.BYTES), end);
+        long[] last = {begun ? end + RecordHeader.BYTES : end};
+        long endOfBytes = searchFrom(end, header -> {
+            last[0] = Math.max(last[0], header.offset() + header.recordBytes());
+            found.accept(header);
+        });
+        return Math.max(segment.reused() ? last[0] : endOfBytes, endOfUnreadable());
+    }
+
+    /** The run in this record, if it is intact; valid until the next call. */
+    Optional<EntryRun> runOf(RecordHeader header) throws IOException {
+        long at = positionOf(header.offset());
+        if (header.kind() != RecordKind.RUN || at + header.recordBytes() > size) {
+            return Optional.empty();
+        }
+        return header.runOf(bytes(at + RecordHeader.BYTES, header.length()));
+    }
+
+    /**
+     * Passes every intact record header from this global offset on to {@code found}, trying each aligned position.
+     *
+     * @return the global offset after the last window that is not all zeros
+     */
+    long searchFrom(long offset, Consumer<RecordHeader> found) throws IOException {
+        long endOfBytes = offset;
+        long at = positionOf(offset);
+        while (at < size) {
+            ByteBuffer bytes = bytes(at, FIRST_WINDOW_BYTES);
+            long windowEnd = at + bytes.limit();
+            if (bytes.equals(ZEROS.slice(0, bytes.limit()))) {
+                at = windowEnd; // the fast path: most of a new segment is zeros
+            } else {
+                endOfBytes = segment.base() + windowEnd;
+                long next = at + search(bytes, at, found);
+                at = windowEnd < size ? next : windowEnd;
+            }
+        }
+        return endOfBytes;
+    }
+
+    /** Searches these bytes, and returns the first position at which a header no longer fits. */
+    private int search(ByteBuffer bytes, long position, Consumer<RecordHeader> found) {
+        int at = nextMagic(bytes, 0);
+        while (at + RecordHeader.BYTES <= bytes.limit()) {
+            RecordHeader.decode(
+                            bytes,
+                            at,
+                            segment.base() + position + at,
+                            segment.identity().storeId())
+                    .ifPresent(found);
+            at = nextMagic(bytes, at + RecordHeader.ALIGNMENT);
+        }
+        return at;
+    }
+
+    /** A separate method, so that the JIT compiles this hot loop without the code that decodes a header. */
+    private static int nextMagic(ByteBuffer bytes, int from) {
+        int at = from;
+        while (at + RecordHeader.BYTES <= bytes.limit() && bytes.getInt(at) != RecordHeader.MAGIC) {
+            at += RecordHeader.ALIGNMENT;
+        }
+        return at;
+    }
+
+    /** Receives the records that {@link #walkFrom} finds. */
+    interface Visitor {
+
+        /**
+         * Visits one record.
+         *
+         * @param run the record's entries, if it has any and they are intact; valid until this returns
+         */
+        void visit(RecordHeader header, Optional<EntryRun> run);
+    }
+
+    /**
+     * Visits the records from this global offset on, skipping invalid bytes up to the next intact header. Slower than
+     * {@link #searchFrom}, because it also reads the bodies.
+     */
+    void walkFrom(long offset, Visitor visitor) throws IOException {
+        long next = offset;
+        while (positionOf(next) + RecordHeader.BYTES <= size) {
+            Optional<RecordHeader> header = headerAt(next);
+            if (header.isPresent()) {
+                visitor.visit(header.get(), runOf(header.get()));
+            }
+            next += header.map(RecordHeader::recordBytes).orElse((long) RecordHeader.ALIGNMENT);
+        }
+    }
+
+    private ByteBuffer bytes(long position, int length) throws IOException {
+        int wanted = (int) Math.max(0, Math.min(length, size - position));
+        if (position < windowAt || position + wanted > windowAt + window.limit()) {
+            window = badBlocks.readAll(file, memory.take(wanted, Math.max(0, size - position)), position);
+            windowAt = position;
+        }
+        int start = (int) (position - windowAt);
+        return window.slice(start, Math.min(wanted, window.limit() - start));
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

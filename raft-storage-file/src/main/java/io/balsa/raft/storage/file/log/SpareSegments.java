@@ -1,0 +1,92 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.Preallocation;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Compacted segment files that are kept for reuse. Their blocks are already allocated, so syncs are fast without
+ * zero-filling. They are deleted at startup and when the disk fills. Thread-safe.
+ */
+final class SpareSegments {
+
+    /** One spare would do if a snapshot came once per segment; the second covers a late snapshot. */
+    private static final int MAX_SPARES = 2;
+
+    /** Under its temporary name, this segment would look like part of an interrupted store creation. */
+    private static final String NEVER_KEPT = FileNames.segment(0);
+
+    private final Disk disk;
+    private final long segmentBytes;
+    private final Deque<String> spares = new ArrayDeque<>();
+    private long excludedThrough = -1;
+
+    SpareSegments(Disk disk, long segmentBytes) {
+        this.disk = disk;
+        this.segmentBytes = segmentBytes;
+    }
+
+    /**
+     * Renames a segment to a temporary name and keeps it as a spare.
+     *
+     * @return false, with nothing changed, if there are enough spares or the file is unsuitable
+     */
+    synchronized boolean keep(String segment) throws IOException {
+        if (spares.size() == MAX_SPARES
+                || segment.equals(NEVER_KEPT)
+                || FileNames.baseOf(segment) <= excludedThrough
+                || !Preallocation.isWhole(sizeOf(segment), segmentBytes)) {
+            return false;
+        }
+        disk.rename(segment, segment + FileNames.TEMPORARY);
+        spares.add(segment + FileNames.TEMPORARY);
+        return true;
+    }
+
+    /** Never keeps this segment or an earlier one: a write to part of a bad block would fail. */
+    synchronized void exclude(String segment) {
+        excludedThrough = Math.max(excludedThrough, FileNames.baseOf(segment));
+    }
+
+    private long sizeOf(String segment) throws IOException {
+        try (DiskFile file = disk.open(segment)) {
+            return file.size();
+        }
+    }
+
+    /**
+     * Renames a spare to this segment's temporary name, durably. If a crash brought its old name back after it was
+     * overwritten, it would look like a corrupt segment.
+     *
+     * @return false if there is no spare
+     */
+    synchronized boolean moveTo(String segment) throws IOException {
+        String spare = spares.poll();
+        if (spare == null) {
+            return false;
+        }
+        disk.rename(spare, segment + FileNames.TEMPORARY);
+        disk.syncDirectory();
+        return true;
+    }
+
+    /** Deletes one spare, and returns whether there was one. */
+    synchronized boolean release() throws IOException {
+        String spare = spares.poll();
+        if (spare == null) {
+            return false;
+        }
+        disk.delete(spare);
+        return true;
+    }
+
+    synchronized void releaseAll() throws IOException {
+        while (!spares.isEmpty()) {
+            release();
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.balsa.raft.storage.file.log;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.NewFile;
+import io.balsa.raft.storage.file.io.BadBlocks;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Prepares a store with a corrupt log or snapshot for repair by a leader. The log is truncated at the corruption, or
+ * restarted after the newest intact snapshot, and a {@linkplain RepairMarker marker} records how far it reached. Until
+ * it has caught up, the node {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in elections}.
+ * Removed data is set aside, and deleted only when the repair has ended.
+ *
+ * <p>It can be repeated after a crash at any point, because the marker is durable before the log is changed.
+ */
+final class StoreRepair {
+
+    private static final int COPY_BYTES = 256 * 1024;
+
+    private final Disk disk;
+    private final IdentityFile identity;
+    private final HardStateFile hardState;
+    private final Optional<RepairMarker> earlier;
+    private final List<String> setAside = new ArrayList<>();
+
+    StoreRepair(Disk disk, IdentityFile identity, HardStateFile hardState) throws IOException {
+        this.disk = disk;
+        this.identity = identity;
+        this.hardState = hardState;
+        this.earlier = RepairMarker.read(disk, owner(), currentTerm());
+    }
+
+    private NodeIdentity owner() {
+        return identity.identity();
+    }
+
+    private long currentTerm() {
+        return hardState.state().currentTerm();
+    }
+
+    /** The last position that the store held before it lost entries, or {@code last} if the log has caught up. */
+    LogPosition promised(LogPosition last) {
+        return earlier.map(RepairMarker::promised)
+                .filter(promised -> !last.isAtLeastAsUpToDateAs(promised))
+                .orElse(last);
+    }
+
+    /**
+     * Removes the corrupt data from the log.
+     *
+     * @param corruption the corruption that recovery found
+     * @param remains the usable part of the log
+     * @param newest the newest intact snapshot
+     * @return the files that were set aside
+     * @throws CorruptionException the given one, if no other voter could supply the lost entries, or the latest term
+     *     and vote are lost too
+     */
+    List<String> removeCorruption(CorruptionException corruption, LogRemains remains, Optional<SnapshotInfo> newest)
+            throws IOException {
+        RecoveredLog log = remains.intact();
+        boolean resumed = earlier.filter(RepairMarker::isInProgress).isPresent();
+        if ((!resumed && isSoleVoter(log.summary(), newest)) || log.hardStateVersion() > hardState.version()) {
+            throw corruption;
+        }
+        RepairMarker file = new RepairMarker(promisedBy(remains), RepairMarker.Phase.TRUNCATING);
+        file.write(disk, owner());
+        LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+        if (remains.isEmpty() || log.summary().base().index() > covered.index()) {
+            restartLog(covered);
+        } else {
+            truncate(remains);
+        }
+        finish(file);
+        return List.copyOf(setAside);
+    }
+
+    /**
+     * Sets the intact log and all snapshots aside, unless no other voter could replace them.
+     *
+     * @return the files that were set aside
+     */
+    List<String> discard(LogSummary log, SnapshotInfo newest) throws IOException {
+        if (isSoleVoter(log, Optional.of(newest))) {
+            return List.of();
+        }
+        LogPosition last = log.last().isAtLeastAsUpToDateAs(newest.last()) ? log.last() : newest.last();
+        return discard(new RepairMarker(promised(last), RepairMarker.Phase.DISCARDING));
+    }
+
+    private List<String> discard(RepairMarker file) throws IOException {
+        file.write(disk, owner());
+        restartLog(LogPosition.ZERO);
+        moveAside(disk.list().stream().filter(FileNames::isSnapshot).sorted().toList());
+        finish(file);
+        return List.copyOf(setAside);
+    }
+
+    /** Finishes a discard that a crash interrupted, whose remains would look like corruption or like a usable snapshot. */
+    void resumeDiscard() throws IOException {
+        if (earlier.isPresent() && earlier.get().phase() == RepairMarker.Phase.DISCARDING) {
+            discard(earlier.get());
+        }
+    }
+
+    /**
+     * Marks as finished a truncation that a crash interrupted. Call it once the log has recovered, before any append.
+     */
+    void finishEarlier() throws IOException {
+        if (earlier.isPresent() && earlier.get().isInProgress()) {
+            finish(earlier.get());
+        }
+    }
+
+    /** Deletes the marker and the files that were set aside, once the log has caught up. */
+    void deleteObsolete(LogPosition last) throws IOException {
+        if (earlier.isPresent() && !last.isAtLeastAsUpToDateAs(earlier.get().promised())) {
+            return;
+        }
+        for (String name : disk.list()) {
+            if (name.equals(FileNames.REPAIR_MARKER) || FileNames.isSetAside(name)) {
+                disk.delete(name);
+            }
+        }
+    }
+
+    /**
+     * The position for the marker. If an earlier truncation is unfinished, nothing was appended since, so its position
+     * stands. Otherwise the more up-to-date of the earlier position and the log's last entry applies.
+     */
+    private LogPosition promisedBy(LogRemains remains) {
+        LogPosition known = remains.last().orElse(RepairMarker.unknownEndIn(currentTerm()));
+        return earlier.map(file ->
+                        file.isInProgress() || !known.isAtLeastAsUpToDateAs(file.promised()) ? file.promised() : known)
+                .orElse(known);
+    }
+
+    /** Whether this node is the only voter, according to the data that is left. */
+    private boolean isSoleVoter(LogSummary log, Optional<SnapshotInfo> newest) {
+        LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+        if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
+            return false; // a log under repair had other voters, but may have lost the entry that names them
+        }
+        return identity.isSoleVoter(log.memberships(), newest);
+    }
+
+    private void truncate(LogRemains remains) throws IOException {
+        RecoveredLog log = remains.intact();
+        SegmentHeader active = log.active();
+        copyAside(FileNames.segment(active.base()));
+        moveAside(remains.later());
+        if (remains.continued()) {
+            createSegment(new SegmentHeader(owner(), log.end(), log.summary().last(), log.chain()));
+        }
+        new TailCleanup(disk, log).run();
+        hardState.repair(log.end());
+    }
+
+    /**
+     * Replaces the log with an empty one. It begins at an offset that the old log never reached, so that no old record
+     * can pass for a new one.
+     *
+     * @param after the last entry of the newest intact snapshot
+     */
+    private void restartLog(LogPosition after) throws IOException {
+        List<String> segments =
+                disk.list().stream().filter(FileNames::isSegment).toList();
+        long base = hardState.logSynced();
+        for (String name : segments) {
+            try (DiskFile file = disk.open(name)) {
+                base = Math.max(base, FileNames.baseOf(name) + file.size());
+            }
+        }
+        base = (base + SegmentHeader.BYTES) / SegmentHeader.BYTES * SegmentHeader.BYTES;
+        createSegment(new SegmentHeader(owner(), base, after, 0));
+        moveAside(segments);
+        hardState.repair(base + SegmentHeader.BYTES);
+    }
+
+    private void createSegment(SegmentHeader header) throws IOException {
+        String name = FileNames.segment(header.base());
+        if (disk.list().contains(name + FileNames.TEMPORARY)) {
+            disk.delete(name + FileNames.TEMPORARY);
+        }
+        NewFile.prepare(disk, name, header.encode(), SegmentHeader.BYTES).close();
+        NewFile.publish(disk, name);
+        disk.syncDirectory();
+    }
+
+    private void moveAside(List<String> names) throws IOException {
+        for (String name : names) {
+            if (isAlreadySetAside(name)) {
+                disk.delete(name);
+            } else {
+                disk.rename(name, name + FileNames.SET_ASIDE);
+            }
+            setAside.add(name + FileNames.SET_ASIDE);
+        }
+        disk.syncDirectory();
+    }
+
+    private void copyAside(String name) throws IOException {
+        String copy = name + FileNames.SET_ASIDE;
+        if (!isAlreadySetAside(name)) {
+            List<String> files = disk.list();
+            if (files.contains(copy + FileNames.TEMPORARY)) {
+                disk.delete(copy + FileNames.TEMPORARY);
+            }
+            try (DiskFile from = disk.open(name);
+                    DiskFile to = disk.create(copy + FileNames.TEMPORARY)) {
+                long size = from.size();
+                for (long at = 0; at < size; at += COPY_BYTES) {
+                    int length = (int) Math.min(COPY_BYTES, size - at);
+                    to.writeAll(BadBlocks.read(from, ByteBuffer.allocate(length), at), at);
+                }
+                to.force();
+            }
+            NewFile.publish(disk, copy);
+            disk.syncDirectory();
+        }
+        setAside.add(copy);
+    }
+
+    /**
+     * Whether an interrupted repair has already set this file aside. That copy is the original and must not be
+     * replaced.
+     */
+    private boolean isAlreadySetAside(String name) throws IOException {
+        return earlier.map(RepairMarker::isInProgress).orElse(false)
+                && disk.list().contains(name + FileNames.SET_ASIDE);
+    }
+
+    private void finish(RepairMarker file) throws IOException {
+        new RepairMarker(file.promised(), RepairMarker.Phase.WRITABLE).write(disk, owner());
+    }
+}

@@ -1,0 +1,195 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.file.directory.Preallocation;
+import io.balsa.raft.storage.file.io.DiskFullException;
+import io.balsa.raft.storage.file.io.IoStep;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The groups' terms, votes, log bases and tombstones. They are kept outside the shared log, so that its corruption cannot erase
+ * them. Thread-safe. Changes gather in memory and become durable together; only a commit waits for the disk.
+ */
+public final class Catalog implements Closeable {
+
+    private final long storeId;
+    private final long slackBytes;
+    private final FailureLatch latch;
+    private final CatalogFiles files; // also the lock for I/O, taken before this object's
+    private final Map<Integer, CatalogEntry> entries;
+    private final SortedSet<Integer> changed = new TreeSet<>();
+    private final Set<Integer> created = new TreeSet<>();
+    private final SortedSet<Integer> deleting = new ConcurrentSkipListSet<>();
+    private long nextVersion;
+    private long imageBytes; // an upper bound
+    private WalMark start;
+    private volatile WalMark synced;
+    private volatile long durableVersion;
+
+    /** Creates the catalog from a recovered image. Call {@link #rewrite} before the first commit. */
+    Catalog(SharedParts parts, CatalogImage image) {
+        storeId = parts.host().storeId();
+        slackBytes = Preallocation.first(parts.settings().segmentBytes()) / 4;
+        latch = parts.latch();
+        files = new CatalogFiles(parts.disk(), parts.watch(), image.file());
+        entries = new ConcurrentHashMap<>(image.entries());
+        durableVersion = image.version();
+        nextVersion = image.version() + 1;
+        start = image.start();
+        synced = image.synced();
+        deleting.addAll(groups(entry -> entry.state() == CatalogEntry.State.DELETING));
+    }
+
+    public Optional<CatalogEntry> find(int group) {
+        return Optional.ofNullable(entries.get(group));
+    }
+
+    public CatalogEntry entry(int group) {
+        CatalogEntry entry = entries.get(group);
+        return entry == null ? CatalogEntry.absent(group) : entry;
+    }
+
+    public SortedSet<Integer> groups(Predicate<CatalogEntry> filter) {
+        return entries.values().stream()
+                .filter(filter)
+                .map(CatalogEntry::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public SortedSet<Integer> unfinishedDeletions() {
+        return deleting.stream().collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    long durableVersion() {
+        return durableVersion;
+    }
+
+    /** Changes an entry in memory, and returns the version to commit. */
+    synchronized long update(int group, UnaryOperator<CatalogEntry> change) {
+        CatalogEntry before = entry(group);
+        CatalogEntry after = change.apply(before);
+        if (after.isLive() && !before.isLive()) {
+            created.add(group);
+            imageBytes += after.encode().length;
+        }
+        entries.put(group, after);
+        changed.add(group);
+        if (after.state() == CatalogEntry.State.DELETING) {
+            deleting.add(group);
+        } else {
+            deleting.remove(group);
+        }
+        return nextVersion;
+    }
+
+    synchronized void startLogAt(WalMark mark) {
+        start = mark;
+    }
+
+    void onLogSynced(WalMark mark) {
+        synced = mark;
+    }
+
+    /** Grows the files before a group is added, so that all entries always fit without new disk space. */
+    void reserve(CatalogEntry entry) {
+        int bytes = entry.encode().length + WalHeader.ALIGNMENT;
+        write(() -> {
+            if (!fits(bytes)) {
+                planImage(bytes);
+                files.finish();
+            }
+            if (!fits(bytes)) {
+                throw new DiskFullException(new IOException("it cannot grow for group " + entry.id()));
+            }
+        });
+    }
+
+    private synchronized boolean fits(int bytes) {
+        return imageBytes + bytes <= files.capacity();
+    }
+
+    /** Returns once this version is durable in both copies. */
+    void commit(long version) {
+        if (version > durableVersion) {
+            write(() -> {
+                if (version > durableVersion) {
+                    planChanges();
+                }
+            });
+        }
+    }
+
+    /** Makes all changes and the log's marks durable. */
+    void commitAll() {
+        write(this::planChanges);
+    }
+
+    /** Like {@link #commitAll}, but replaces both copies. */
+    void rewrite() {
+        write(() -> planImage(0));
+    }
+
+    private void write(IoStep plan) {
+        synchronized (files) {
+            latch.run("write the catalog", () -> {
+                files.finish();
+                plan.run();
+                files.finish();
+            });
+            latch.check();
+        }
+    }
+
+    private synchronized void planChanges() {
+        ByteBuffer batch = encode(
+                changed.stream()
+                        .map(id -> created.contains(id)
+                                ? entry(id).encode()
+                                : entry(id).encodeChange()),
+                files.position());
+        if (files.position() + (long) batch.limit() > files.capacity()) {
+            planImage(0);
+        } else {
+            files.planAppend(batch);
+            endVersion();
+        }
+    }
+
+    private synchronized void planImage(int extraBytes) {
+        ByteBuffer image = encode(new TreeMap<>(entries).values().stream().map(CatalogEntry::encode), 0);
+        imageBytes = image.limit();
+        files.planReplace(image, 2 * (imageBytes + extraBytes) + slackBytes);
+        endVersion();
+    }
+
+    private ByteBuffer encode(Stream<byte[]> encoded, int position) {
+        return new CatalogImage.Batch(nextVersion, start, synced, encoded.toList()).encode(storeId, position);
+    }
+
+    private void endVersion() {
+        long version = nextVersion++;
+        changed.clear();
+        created.clear();
+        files.plan(() -> durableVersion = version);
+    }
+
+    @Override
+    public void close() throws IOException {
+        synchronized (files) {
+            files.close();
+        }
+    }
+}

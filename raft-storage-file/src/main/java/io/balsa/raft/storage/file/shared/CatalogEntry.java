@@ -1,0 +1,153 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The catalog's record of one group.
+ *
+ * @param epoch log records with another epoch are ignored. It increases whenever the whole log is dropped, across
+ *     deletions too
+ * @param base the log begins after this position
+ * @param promised how far the log reached before it lost entries; otherwise zero
+ * @param syncedSnapshot the index of a snapshot whose name is known to be durable, or {@link #DISCARDING}
+ */
+public record CatalogEntry(
+        int id,
+        State state,
+        HardState hardState,
+        int epoch,
+        LogPosition base,
+        LogPosition promised,
+        long syncedSnapshot,
+        Optional<IdentityFile> replica) {
+
+    /** A value of {@code syncedSnapshot}: the log was discarded, and the snapshots must still be set aside. */
+    static final long DISCARDING = Long.MAX_VALUE;
+
+    private static final int FIXED_BYTES = 66;
+    private static final List<State> STATE_CODES = List.of(State.LIVE, State.DELETING, State.DELETED);
+
+    enum State {
+        LIVE,
+        DELETING,
+        DELETED
+    }
+
+    /** The entry of a group that was never stored. It equals a tombstone with term 0. */
+    static CatalogEntry absent(int id) {
+        return new CatalogEntry(
+                id, State.DELETED, HardState.INITIAL, 0, LogPosition.ZERO, LogPosition.ZERO, 0, Optional.empty());
+    }
+
+    CatalogEntry created(IdentityFile owner) {
+        return new CatalogEntry(
+                id, State.LIVE, hardState, epoch + 1, LogPosition.ZERO, LogPosition.ZERO, 0, Optional.of(owner));
+    }
+
+    CatalogEntry tombstone(State next) {
+        return new CatalogEntry(
+                id, next, hardState, epoch + 1, LogPosition.ZERO, LogPosition.ZERO, 0, Optional.empty());
+    }
+
+    CatalogEntry withHardState(HardState next) {
+        return new CatalogEntry(id, state, next, epoch, base, promised, syncedSnapshot, replica);
+    }
+
+    CatalogEntry withTermAtLeast(long term) {
+        return term > hardState.currentTerm() ? withHardState(new HardState(term, Optional.empty())) : this;
+    }
+
+    CatalogEntry withBase(LogPosition next) {
+        return new CatalogEntry(id, state, hardState, epoch, next, promised, syncedSnapshot, replica);
+    }
+
+    CatalogEntry restartedAfter(LogPosition next) {
+        return new CatalogEntry(id, state, hardState, epoch + 1, next, promised, syncedSnapshot, replica);
+    }
+
+    CatalogEntry withPromised(LogPosition next) {
+        return new CatalogEntry(id, state, hardState, epoch, base, next, syncedSnapshot, replica);
+    }
+
+    CatalogEntry promising(LogPosition last) {
+        return promised.isAtLeastAsUpToDateAs(last) ? this : withPromised(last);
+    }
+
+    CatalogEntry withSyncedSnapshot(long index) {
+        return new CatalogEntry(id, state, hardState, epoch, base, promised, index, replica);
+    }
+
+    public boolean isLive() {
+        return state == State.LIVE;
+    }
+
+    public IdentityFile owner() {
+        return replica.orElseThrow();
+    }
+
+    byte[] encode() {
+        if (replica.isEmpty()) {
+            return encodeChange();
+        }
+        NodeIdentity identity = owner().identity();
+        byte[] name = identity.cluster().getBytes(StandardCharsets.US_ASCII);
+        byte[] membership = owner().initialMembership().encode();
+        ByteBuffer out =
+                ByteBuffer.allocate(FIXED_BYTES + name.length + Long.BYTES + Integer.BYTES + membership.length);
+        out.put(encodeChange()).put(FIXED_BYTES - 1, (byte) name.length).put(name);
+        return out.putLong(identity.storeId())
+                .putInt(membership.length)
+                .put(membership)
+                .array();
+    }
+
+    /** Encodes the entry without the replica's identity and initial membership, which an earlier entry holds. */
+    byte[] encodeChange() {
+        ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES).putInt(id).put((byte) STATE_CODES.indexOf(state));
+        out.putLong(hardState.currentTerm())
+                .putLong(hardState.votedFor().map(NodeId::value).orElse(0L));
+        out.putInt(epoch).putLong(base.index()).putLong(base.term());
+        return out.putLong(promised.index())
+                .putLong(promised.term())
+                .putLong(syncedSnapshot)
+                .array();
+    }
+
+    static CatalogEntry decode(ByteBuffer in, NodeId host, Map<Integer, CatalogEntry> earlier) {
+        int id = in.getInt();
+        State state = STATE_CODES.get(in.get());
+        HardState hardState = new HardState(
+                in.getLong(),
+                Optional.of(in.getLong()).filter(vote -> vote != 0).map(NodeId::of));
+        int epoch = in.getInt();
+        LogPosition base = new LogPosition(in.getLong(), in.getLong());
+        LogPosition promised = new LogPosition(in.getLong(), in.getLong());
+        long syncedSnapshot = in.getLong();
+        String name = new String(take(in, in.get()), StandardCharsets.US_ASCII);
+        Optional<IdentityFile> replica = Optional.empty();
+        if (!name.isEmpty()) {
+            replica = Optional.of(new IdentityFile(
+                    new NodeIdentity(name, host, in.getLong()), Membership.decode(take(in, in.getInt()))));
+        } else if (state == State.LIVE) {
+            replica = Objects.requireNonNull(earlier.get(id), "a change follows its group's creation").replica;
+        }
+        return new CatalogEntry(id, state, hardState, epoch, base, promised, syncedSnapshot, replica);
+    }
+
+    private static byte[] take(ByteBuffer in, int length) {
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,145 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.StoreReport;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.InspectedDisk;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.snapshot.SnapshotExamination;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one group of a shared store with the code that startup uses, and changes nothing. Not thread-safe. */
+public final class GroupExamination {
+
+    private final InspectedDisk disk;
+    private final int id;
+    private final NodeIdentity host;
+    private final IdentityFile owner;
+    private @Nullable ReplayedLog intact;
+
+    public GroupExamination(InspectedDisk disk, int id) throws IOException {
+        this.disk = disk;
+        this.id = id;
+        host = SharedOpening.readIdentity(disk);
+        owner = readCatalog().requireGroup(disk, id).owner();
+    }
+
+    private CatalogImage readCatalog() throws IOException {
+        try {
+            return CatalogImage.read(disk, host, disk.list());
+        } catch (CorruptionException e) {
+            requireStopped();
+            throw e;
+        }
+    }
+
+    /** A running host's writes can look like corruption. */
+    private void requireStopped() throws IOException {
+        if (disk.isInUse()) {
+            throw new IOException("it changed during the read");
+        }
+    }
+
+    public IdentityFile owner() {
+        return owner;
+    }
+
+    public InspectedDisk directory() {
+        return disk.directory(SharedNames.directory(id));
+    }
+
+    public List<String> snapshotFiles() throws IOException {
+        return SharedNames.directories(disk.list()).contains(SharedNames.directory(id))
+                ? directory().list()
+                : List.of();
+    }
+
+    public StoreReport examine(boolean wholeSnapshots, InspectedDisk.Progress progress) throws IOException {
+        CatalogImage catalog = readCatalog();
+        CatalogEntry group = catalog.requireGroup(disk, id);
+        List<String> segments = SharedNames.segments(disk.list()).stream()
+                .map(SharedNames::segment)
+                .toList();
+        SnapshotExamination own = new SnapshotExamination(directory(), owner.identity());
+        long logBytes = disk.sizeOf(segments);
+        disk.reportTo(progress, logBytes + (wholeSnapshots ? own.snapshotBytes(snapshotFiles()) : 0));
+        WalReplay replay = WalReplay.of(disk, host.storeId(), catalog, segments);
+        List<StoreReport.Snapshot> snapshots = own.readSnapshots(snapshotFiles(), wholeSnapshots);
+        Optional<SnapshotInfo> newest = own.newest();
+        ReplayedLog found = replay.logOf(group);
+        found = found.firstBroken().isPresent() ? found.compactedBy(newest) : found;
+        List<CorruptionException> refusals = new ArrayList<>();
+        if (replay.needsNewerCatalog()) {
+            refusals.add(CatalogImage.lost(disk));
+        }
+        replay.unattributed().ifPresent(refusals::add);
+        found.firstBroken().ifPresent(run -> refusals.add(run.corruption(disk, id)));
+        GroupOpening.uncovered(directory(), found.base().index(), newest, own.corruptSnapshots())
+                .ifPresent(refusals::add);
+        ReplayedLog log = found.intactPrefix();
+        intact = log;
+        boolean closed = !disk.isInUse() && replay.end().equals(catalog.synced());
+        StoreReport.Log summary = new StoreReport.Log(
+                log.base(),
+                log.last(),
+                segments.size(),
+                logBytes,
+                log.runs().size(),
+                replay.tornHeaders().size(),
+                closed,
+                membershipIn(log));
+        return new StoreReport(
+                owner.identity(),
+                owner.initialMembership(),
+                disk.isInUse(),
+                Optional.of(group.hardState()),
+                summary,
+                snapshots,
+                disk.isInUse() ? List.of() : refusals,
+                own.corruptSnapshots());
+    }
+
+    private Optional<StoreReport.LoggedMembership> membershipIn(ReplayedLog log) throws IOException {
+        List<LogEntry> latest = new ArrayList<>();
+        long index = log.runs().stream()
+                .filter(WalRun::membership)
+                .mapToLong(WalRun::last)
+                .max()
+                .orElse(0);
+        entries(index, index, latest::add);
+        return latest.stream()
+                .findFirst()
+                .map(entry -> new StoreReport.LoggedMembership(entry.position(), Membership.decode(entry.data())));
+    }
+
+    public void entries(long from, long to, Consumer<LogEntry> visitor) throws IOException {
+        ReplayedLog log = intact;
+        if (log == null) {
+            throw new IllegalStateException("call overview() or verify() before entries()");
+        }
+        try (WalSegments segments = new WalSegments(disk, host.storeId())) {
+            for (WalRun run : log.runs()) {
+                long first = Math.max(Math.max(from, log.base().index() + 1), run.first());
+                long last = Math.min(to, run.last());
+                if (first <= last) {
+                    Optional<EntryRun> whole = segments.read(run);
+                    if (whole.isEmpty()) {
+                        requireStopped();
+                        throw run.corruption(disk, id);
+                    }
+                    whole.get().slice(first, last).entries().forEach(visitor);
+                }
+            }
+        }
+    }
+}

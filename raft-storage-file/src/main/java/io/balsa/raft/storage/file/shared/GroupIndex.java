@@ -1,0 +1,226 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.StorageException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The locations of one group's live entries in the shared log. The index exists while the group is stored, open or not.
+ * Thread-safe; no method does I/O. The group's epoch changes only under this lock, together with the runs.
+ */
+public final class GroupIndex {
+
+    /** A live run, and the label for a copy of it. */
+    record Movable(WalRun run, WalLabel label) {}
+
+    private final int id;
+    private final Catalog catalog;
+    private final WalSegments segments;
+    private final Set<Integer> suspects;
+    private final ArrayList<WalRun> runs = new ArrayList<>();
+    private LogPosition base;
+    private long liveBytes;
+    private long lastOffset = -1;
+    private long catalogVersion;
+    private @Nullable WalRun corrupt; // the one with the highest index
+
+    GroupIndex(int id, Catalog catalog, WalSegments segments, Set<Integer> suspects, ReplayedLog log) {
+        this.id = id;
+        this.catalog = catalog;
+        this.segments = segments;
+        this.suspects = suspects;
+        base = log.base();
+        log.runs().forEach(this::append);
+    }
+
+    int id() {
+        return id;
+    }
+
+    synchronized ReplayedLog log() {
+        return new ReplayedLog(base, List.copyOf(runs));
+    }
+
+    synchronized long baseIndex() {
+        return base.index();
+    }
+
+    synchronized long lastIndex() {
+        return runs.isEmpty() ? base.index() : runs.get(runs.size() - 1).last();
+    }
+
+    synchronized long liveBytes() {
+        return liveBytes;
+    }
+
+    /** The group's writes are durable once this offset and {@link #catalogVersion} are. */
+    synchronized long lastOffset() {
+        return lastOffset;
+    }
+
+    synchronized long catalogVersion() {
+        return catalogVersion;
+    }
+
+    /** Changes the catalog entry and returns the version to commit. A new epoch drops all runs. */
+    synchronized long update(UnaryOperator<CatalogEntry> change) {
+        int epoch = catalog.entry(id).epoch();
+        catalogVersion = catalog.update(id, change);
+        if (catalog.entry(id).epoch() != epoch) {
+            drop(0, runs.size());
+            runs.trimToSize();
+            base = catalog.entry(id).base();
+        }
+        return catalogVersion;
+    }
+
+    synchronized void append(WalRun run) {
+        if (!runs.isEmpty() && run.first() <= lastIndex()) {
+            int row = rowOf(run.first());
+            WalRun cut = runs.get(row);
+            if (cut.first() < run.first() && run.first() > base.index() + 1) {
+                runs.set(row++, cut.before(run.first()));
+            }
+            drop(row, runs.size());
+        }
+        runs.add(run);
+        count(run, 1);
+        lastOffset = Math.max(lastOffset, run.offset());
+    }
+
+    /**
+     * Drops the run with this entry and all later ones, and records in the catalog how far the log reached. No log
+     * record is needed: until the next append truncates these runs, recovery stops at the same corruption, or at the
+     * gap that remains once the corrupt record is collected.
+     */
+    synchronized void truncateCorrupt(long index) {
+        LogPosition last = runs.get(runs.size() - 1).lastPosition();
+        update(entry -> entry.promising(last));
+        drop(rowOf(index), runs.size());
+    }
+
+    /** Whether the log has this entry, or begins at or after it. */
+    synchronized boolean has(LogPosition entry) {
+        if (entry.index() <= base.index()) {
+            return entry.index() < base.index() || entry.equals(base);
+        }
+        return find(entry.index()).filter(run -> run.term() == entry.term()).isPresent();
+    }
+
+    synchronized void compact(long index) {
+        if (index > base.index()) {
+            int row = rowOf(index);
+            base = new LogPosition(index, runs.get(row).term());
+            drop(0, runs.get(row).last() == index ? row + 1 : row);
+            runs.trimToSize();
+        }
+    }
+
+    /**
+     * Copies the base to the catalog. The log must be synced first, or a crash could pair this base with replaced
+     * entries.
+     */
+    synchronized void recordBase() {
+        LogPosition current = base;
+        if (!catalog.entry(id).base().equals(current)) {
+            catalog.update(id, entry -> entry.withBase(current));
+        }
+    }
+
+    synchronized Optional<WalRun> find(long index) {
+        return index <= base.index() || index > lastIndex() ? Optional.empty() : Optional.of(runs.get(rowOf(index)));
+    }
+
+    /** The runs for a read, all from one state of the log. */
+    synchronized List<WalRun> find(long from, long to, int maxBytes) {
+        List<WalRun> found = new ArrayList<>();
+        if (from < 1 || from > Math.min(to, lastIndex())) {
+            return found;
+        }
+        if (from <= base.index()) {
+            throw new StorageException("the log begins at entry " + (base.index() + 1) + ", so entry " + from
+                    + " was compacted into a snapshot");
+        }
+        long bytes = 0;
+        for (int row = rowOf(from);
+                row < runs.size() && runs.get(row).first() <= to && (bytes < maxBytes || found.isEmpty());
+                row++) {
+            found.add(runs.get(row));
+            bytes += runs.get(row).length();
+        }
+        return found;
+    }
+
+    /** The first run in this segment that holds {@code index} or a later entry. */
+    synchronized Optional<Movable> nextIn(int segment, long index) {
+        for (int row = rowOf(index); row < runs.size(); row++) {
+            WalRun run = runs.get(row);
+            if (run.segment() == segment) {
+                return Optional.of(
+                        new Movable(run, run.movedLabel(id, catalog.entry(id).epoch())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Switches to a copy, unless the group was deleted or its log dropped meanwhile. */
+    synchronized void move(WalRun from, WalRun to) {
+        if (isLive(from)) {
+            runs.set(rowOf(from.first()), to);
+            count(from, -1);
+            count(to, 1);
+        }
+    }
+
+    /**
+     * Records that a run could not be read. Returns false if the run was moved or dropped meanwhile, which is not
+     * corruption.
+     */
+    synchronized boolean markCorrupt(WalRun run) {
+        boolean live = isLive(run);
+        if (live && corrupt().filter(known -> known.first() > run.first()).isEmpty()) {
+            corrupt = run;
+            suspects.add(id);
+        }
+        return live;
+    }
+
+    synchronized Optional<WalRun> corrupt() {
+        return Optional.ofNullable(corrupt).filter(this::isLive).map(run -> runs.get(rowOf(run.first())));
+    }
+
+    private boolean isLive(WalRun run) {
+        return !runs.isEmpty() && runs.get(rowOf(run.first())).offset() == run.offset();
+    }
+
+    /** The last row that begins at or before the index, or 0. */
+    private int rowOf(long index) {
+        int low = 0;
+        int high = runs.size() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (runs.get(middle).first() <= index) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private void drop(int from, int to) {
+        List<WalRun> dropped = runs.subList(from, to);
+        dropped.forEach(run -> count(run, -1));
+        dropped.clear();
+    }
+
+    private void count(WalRun run, int sign) {
+        liveBytes += sign * run.diskBytes();
+        segments.addLiveBytes(run.segment(), sign * run.diskBytes());
+    }
+}

@@ -1,0 +1,206 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.OpenRequest;
+import io.balsa.raft.storage.file.io.Corruption;
+import io.balsa.raft.storage.file.snapshot.SnapshotRecovery;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Reconciles one group's log with its snapshots. Reopening a group that needs no change syncs nothing. */
+final class GroupOpening {
+
+    private final SharedStore store;
+    private final GroupIndex index;
+    private final int id;
+    private final Disk directory;
+    private final OpenRequest request;
+    private SnapshotRecovery snapshots;
+
+    GroupOpening(SharedStore store, GroupIndex index, OpenRequest request) throws IOException {
+        this.store = store;
+        this.index = index;
+        this.request = request;
+        id = index.id();
+        directory = store.directories.of(id);
+        index.log().memberships(store.segments, index::markCorrupt);
+        boolean resumes =
+                index.lastIndex() >= request.resumeIndex() && index.corrupt().isEmpty() && !isRepairing();
+        snapshots = store.directories.findSnapshots(entry(), resumes ? request.resumeIndex() : 0);
+    }
+
+    StoredState recover() throws IOException {
+        if (!store.writer.isSynced(index.lastOffset())) {
+            store.writer.sync();
+        }
+        if (covered().index() > entry().syncedSnapshot()) {
+            directory.syncDirectory();
+        }
+        if (entry().syncedSnapshot() == CatalogEntry.DISCARDING) {
+            discard();
+        }
+        repair();
+        LogPosition covered = covered();
+        if (!index.has(covered)) {
+            index.update(entry -> entry.withTermAtLeast(covered.term()).restartedAfter(covered));
+        }
+        if (snapshots.newest().isPresent()
+                && request.discardedStore()
+                        .equals(OptionalLong.of(entry().owner().identity().storeId()))
+                && !isSoleVoter()) {
+            discard();
+        }
+        if (covered().index() < entry().syncedSnapshot()) {
+            index.update(entry -> entry.withSyncedSnapshot(0));
+        }
+        if (!isRepairing() && !entry().promised().equals(LogPosition.ZERO)) {
+            store.catalog.update(id, entry -> entry.withPromised(LogPosition.ZERO));
+        }
+        store.catalog.commit(index.catalogVersion());
+        deleteObsolete();
+        return state();
+    }
+
+    List<LogPosition> published() {
+        return snapshots.published();
+    }
+
+    /**
+     * Repairs corruption. Drops the whole log if no snapshot reaches its start, and otherwise truncates it at a corrupt
+     * run that was found since the host started.
+     */
+    private void repair() throws IOException {
+        if (index.corrupt().isPresent() && index.has(covered())) {
+            index.compact(covered().index());
+        }
+        Optional<CorruptionException> corruption = uncovered(
+                        directory, index.baseIndex(), snapshots.newest(), snapshots.corruption())
+                .or(() -> index.corrupt().map(run -> run.corruption(store.parts.disk(), id)));
+        if (corruption.isPresent()) {
+            if (!store.parts.settings().repairFromPeers() || isSoleVoter()) {
+                throw corruption.get();
+            }
+            store.report("group " + id + ": " + corruption.get().finding());
+            snapshots = store.directories.findSnapshots(entry(), 0);
+            if (covered().index() < index.baseIndex()) {
+                LogPosition last = index.log().last();
+                index.update(entry -> entry.promising(last).restartedAfter(LogPosition.ZERO));
+            } else {
+                index.truncateCorrupt(firstUnreadable());
+            }
+        } else {
+            snapshots.corruption().forEach(corrupt -> store.report("group " + id + ": " + corrupt.finding()));
+        }
+    }
+
+    static Optional<CorruptionException> uncovered(
+            Disk directory, long baseIndex, Optional<SnapshotInfo> newest, List<CorruptionException> corrupt) {
+        if (newest.map(SnapshotInfo::index).orElse(0L) >= baseIndex) {
+            return Optional.empty();
+        }
+        Optional<CorruptionException> first = corrupt.stream().findFirst();
+        return Optional.of(Corruption.of(
+                directory,
+                first.map(CorruptionException::file).orElse("snapshot-*.snap"),
+                first.map(CorruptionException::offset).orElse(0L),
+                baseIndex,
+                first.map(CorruptionException::problem).orElse("a file is missing") + "; the log begins after entry "
+                        + baseIndex + ", and no intact snapshot covers that entry"));
+    }
+
+    /** Searches for the first corrupt run, because the index records only the last one that a reader found. */
+    private long firstUnreadable() {
+        long known = index.corrupt().map(WalRun::first).orElseGet(index::lastIndex);
+        long next = index.baseIndex() + 1;
+        while (next < known) {
+            WalRun run = index.find(next).orElseThrow();
+            if (store.read(run).isPresent()) {
+                next = run.last() + 1;
+            } else if (index.markCorrupt(run)) { // otherwise the collector has just moved it
+                break;
+            }
+        }
+        return next;
+    }
+
+    /**
+     * Discards the log and the snapshots. The catalog records the decision first, so the next opening finishes the job
+     * after a crash.
+     */
+    private void discard() throws IOException {
+        LogPosition last = index.log().last();
+        store.catalog.commit(index.update(entry ->
+                entry.promising(last).restartedAfter(LogPosition.ZERO).withSyncedSnapshot(CatalogEntry.DISCARDING)));
+        if (store.directories.exists(id)) {
+            for (String name : directory.list()) {
+                if (FileNames.isSnapshot(name)) {
+                    directory.rename(name, name + FileNames.SET_ASIDE);
+                }
+            }
+            directory.syncDirectory();
+        }
+        snapshots = store.directories.findSnapshots(entry(), 0);
+    }
+
+    private void deleteObsolete() throws IOException {
+        for (String name : store.directories.list(id)) {
+            if (FileNames.isTemporary(name) || (FileNames.isSetAside(name) && !isRepairing())) {
+                directory.delete(name);
+            }
+        }
+        snapshots.deleteObsolete(store.parts.settings().snapshotsToKeep());
+    }
+
+    private StoredState state() throws IOException {
+        CatalogEntry entry = entry();
+        while (true) {
+            ReplayedLog log = index.log();
+            List<WalRun> unread = new ArrayList<>();
+            List<LogEntry> memberships = log.memberships(store.segments, unread::add);
+            if (unread.isEmpty()) {
+                return new StoredState(
+                        entry.owner().identity(),
+                        entry.owner().initialMembership(),
+                        entry.hardState(),
+                        log.base(),
+                        log.last(),
+                        log.termStarts(),
+                        memberships,
+                        snapshots.newest(),
+                        isRepairing() ? entry.promised() : log.last());
+            }
+            if (index.markCorrupt(unread.get(0))) { // otherwise the collector has just moved it
+                throw unread.get(0).corruption(store.parts.disk(), id);
+            }
+        }
+    }
+
+    private CatalogEntry entry() {
+        return store.catalog.entry(id);
+    }
+
+    private LogPosition covered() {
+        return snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+    }
+
+    private boolean isRepairing() {
+        return !index.log().last().isAtLeastAsUpToDateAs(entry().promised());
+    }
+
+    /**
+     * Whether this node is the only voter. A log under repair had other voters, but may have lost the entry that names
+     * them.
+     */
+    private boolean isSoleVoter() throws IOException {
+        return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newest());
+    }
+}

@@ -1,0 +1,278 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.FileStamp;
+import io.balsa.raft.storage.file.directory.FileWatch;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.NewFile;
+import io.balsa.raft.storage.file.directory.Settings;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.directory.StoreDirectory;
+import io.balsa.raft.storage.file.io.BadBlocks;
+import io.balsa.raft.storage.file.io.Closing;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Creates or recovers a shared store. It reads everything and decides on repairs before it changes anything. */
+public final class SharedOpening {
+
+    private static final int COPY_BYTES = 64 * 1024;
+
+    private final SharedParts parts;
+    private final Disk disk;
+    private final List<String> files;
+    private final CatalogImage image;
+    private final WalReplay replay;
+    private final Catalog catalog;
+    private final WalSegments segments;
+    private final GroupDirectories directories;
+
+    private SharedOpening(SharedParts parts) throws IOException {
+        this.parts = parts;
+        disk = parts.disk();
+        files = disk.list();
+        image = CatalogImage.read(disk, parts.host(), files);
+        replay = WalReplay.of(disk, parts.host().storeId(), image, files);
+        if (replay.needsNewerCatalog()) {
+            throw CatalogImage.lost(disk);
+        }
+        catalog = new Catalog(parts, image);
+        segments = new WalSegments(disk, parts.host().storeId());
+        directories = new GroupDirectories(disk, files, parts.latch());
+    }
+
+    public static SharedStore open(Disk disk, Settings settings, NodeIdentity requested) throws IOException {
+        return open(disk, settings, requested, FileNames.IDENTITY);
+    }
+
+    /** Like {@link #open}, but a store that this creates has its identity in {@link FileNames#RESTORING}. */
+    public static SharedStore openToRestore(Disk disk, Settings settings, NodeIdentity requested) throws IOException {
+        return open(disk, settings, requested, FileNames.RESTORING);
+    }
+
+    private static SharedStore open(Disk disk, Settings settings, NodeIdentity requested, String newIdentityFile)
+            throws IOException {
+        Deque<Closeable> open = new ArrayDeque<>();
+        try {
+            disk.createDirectory();
+            open.push(StoreDirectory.lock(disk));
+            List<String> files = disk.list();
+            String identityFile = files.contains(FileNames.IDENTITY) ? FileNames.IDENTITY : newIdentityFile;
+            if (!files.contains(identityFile)) {
+                create(
+                        new SharedParts(disk, requested, settings, new FailureLatch(disk), new FileWatch(disk)),
+                        identityFile);
+            }
+            NodeIdentity host = readIdentity(disk, identityFile);
+            IdentityFile.requireOwner(disk, host, requested);
+            SharedParts parts = new SharedParts(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
+            parts.watch().watch(FileNames.LOCK);
+            parts.watch().expectIdentityIn(identityFile);
+            SharedOpening opening = new SharedOpening(parts);
+            open.push(opening.catalog);
+            open.push(opening.segments);
+            return opening.recover(open.getLast());
+        } catch (IOException | RuntimeException | Error e) {
+            Closing.after(e, () -> Closing.all(open));
+            throw e;
+        }
+    }
+
+    /**
+     * Creates the store. The identity is written first under its temporary name, which marks the other files as
+     * leftovers if a crash interrupts the creation.
+     */
+    private static void create(SharedParts parts, String identityFile) throws IOException {
+        Disk disk = parts.disk();
+        List<String> files = disk.list();
+        List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.TEMPORARY)
+                ? files.stream().filter(SharedNames::isStored).toList()
+                : List.of();
+        StoreDirectory.requireIdentity(
+                disk, files.stream().filter(name -> !leftovers.contains(name)).toList());
+        for (String name : leftovers) {
+            disk.delete(name);
+        }
+        disk.syncDirectory();
+        StoreDirectory.deleteTemporaryFiles(disk);
+        ByteBuffer identity =
+                FileStamp.begin(FileStamp.IDENTITY_MAGIC, FileStamp.BYTES, parts.host(), FileStamp.SHARED_FORMAT);
+        NewFile.prepare(disk, FileNames.IDENTITY, FileStamp.seal(identity), 0).close();
+        disk.syncDirectory();
+        WalSpace.createSegment(disk, 0, parts.settings().segmentBytes());
+        try (Catalog catalog = new Catalog(parts, CatalogImage.empty())) {
+            catalog.rewrite();
+        }
+        disk.rename(FileNames.IDENTITY + FileNames.TEMPORARY, identityFile);
+    }
+
+    public static NodeIdentity readIdentity(Disk disk) throws IOException {
+        return readIdentity(disk, FileNames.IDENTITY);
+    }
+
+    private static NodeIdentity readIdentity(Disk disk, String name) throws IOException {
+        try (DiskFile file = disk.open(name)) {
+            ByteBuffer block = file.readAll(ByteBuffer.allocate(FileStamp.BYTES + 1), 0);
+            if (FileStamp.isIntact(block, FileStamp.IDENTITY_MAGIC)
+                    && FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT) {
+                return FileStamp.identityOf(block);
+            }
+        }
+        throw new StorageException("the store in " + disk + " holds the single group of "
+                + IdentityFile.read(disk).identity()
+                + "; open it with FileStorage, or export a snapshot and import that into a host's directory");
+    }
+
+    private SharedStore recover(Closeable lock) throws IOException {
+        Map<Integer, ReplayedLog> logs = new TreeMap<>();
+        for (int group : catalog.groups(CatalogEntry::isLive)) {
+            logs.put(group, recoverLog(catalog.entry(group)));
+        }
+        boolean abandoned = replay.unattributed().isPresent();
+        disk.syncDirectory();
+        for (String name : files) {
+            if (SharedNames.isTemporary(name)) {
+                disk.delete(name);
+            }
+        }
+        rewrite(image.file(), 0, Long.MAX_VALUE);
+        WalMark end = abandoned ? startNewLog() : repairTail();
+        catalog.onLogSynced(end);
+        catalog.rewrite();
+        removeSegmentsBefore(abandoned ? end.segment() : image.start().segment());
+        WalWriter writer = new WalWriter(parts, catalog, segments, end, abandoned ? List.of() : replay.unsummarized());
+        SharedStore store = new SharedStore(parts, catalog, segments, writer, directories, lock);
+        logs.forEach(store::addIndex);
+        replay.corruption().keySet().forEach(store.collector::onCorruptSegment);
+        Stream.concat(replay.corruption().values().stream(), replay.unattributed().stream())
+                .forEach(corruption -> store.report(corruption.finding()));
+        return store;
+    }
+
+    /** Returns the usable part of a group's log, and notes in the catalog how far the log reached if that is less. */
+    private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
+        ReplayedLog found = replay.logOf(group);
+        if (replay.unattributed().isEmpty() && found.firstBroken().isEmpty()) {
+            return found;
+        }
+        Optional<SnapshotInfo> snapshot = directories.findSnapshots(group, 0).newest();
+        // A log under repair had other voters, but may have lost the entry that names them.
+        boolean repairing = Stream.concat(Stream.of(found.last()), snapshot.map(SnapshotInfo::last).stream())
+                .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
+        boolean repairable = parts.settings().repairFromPeers()
+                && (repairing || !found.isSoleVoter(segments, group.owner(), snapshot));
+        if (replay.unattributed().isPresent()) {
+            long term = Math.max(group.hardState().currentTerm(), found.last().term());
+            if (term > 0 && !repairable) {
+                throw replay.unattributed().get();
+            }
+            LogPosition promised = term == 0 ? LogPosition.ZERO : new LogPosition(Long.MAX_VALUE, term);
+            catalog.update(group.id(), entry -> entry.promising(promised).restartedAfter(LogPosition.ZERO));
+            return new ReplayedLog(LogPosition.ZERO, List.of());
+        }
+        ReplayedLog log = found.compactedBy(snapshot);
+        if (snapshot.isPresent()) {
+            directories.of(group.id()).syncDirectory(); // the new base relies on the snapshot
+        }
+        if (log.firstBroken().isPresent() && !group.promised().isAtLeastAsUpToDateAs(log.last())) {
+            if (!repairable) {
+                throw log.firstBroken().get().corruption(disk, group.id());
+            }
+            catalog.update(group.id(), entry -> entry.promising(log.last()));
+        }
+        catalog.update(group.id(), entry -> entry.withBase(log.base()));
+        return log.intactPrefix();
+    }
+
+    /**
+     * Starts an empty log. It skips a segment number, so that a crash cannot leave an empty segment in place of a
+     * missing one.
+     */
+    private WalMark startNewLog() throws IOException {
+        int number = SharedNames.segments(files).stream().reduce(replay.end().segment(), Math::max) + 2;
+        WalSpace.createSegment(disk, number, parts.settings().segmentBytes());
+        catalog.startLogAt(WalMark.startOf(number));
+        return WalMark.startOf(number);
+    }
+
+    private WalMark repairTail() throws IOException {
+        WalMark end = replay.end();
+        for (int number = WalMark.segmentOf(replay.synced()); number <= end.segment(); number++) {
+            rewrite(
+                    SharedNames.segment(number),
+                    Math.max(0, replay.synced() - WalMark.offsetOf(number)),
+                    end.offset() - WalMark.offsetOf(number));
+        }
+        try (DiskFile file = disk.open(SharedNames.segment(end.segment()))) {
+            for (long offset : replay.tornHeaders()) {
+                if (WalMark.segmentOf(offset) == end.segment()) {
+                    file.writeAll(ByteBuffer.allocate(WalHeader.BYTES), WalMark.positionOf(offset));
+                }
+            }
+            if (replay.hasBadBlockAfterEnd()) { // a later append to part of it would fail
+                long size = file.size();
+                file.truncate(end.position() + WalHeader.BYTES);
+                file.preallocate(size);
+            }
+            file.force();
+        }
+        for (int unused : SharedNames.segments(files).tailSet(end.segment(), false)) {
+            disk.delete(SharedNames.segment(unused));
+        }
+        replay.sealed().forEach(segments::seal);
+        return end;
+    }
+
+    /**
+     * Rewrites and syncs a range. After a failed sync, it may be in the page cache although no later sync would write
+     * it.
+     */
+    private void rewrite(String name, long from, long to) throws IOException {
+        try (DiskFile file = disk.open(name)) {
+            long end = Math.min(to, file.size());
+            BadBlocks bad = new BadBlocks();
+            for (long at = from; at < end; at += COPY_BYTES) {
+                int length = (int) Math.min(COPY_BYTES, end - at);
+                bad.writeReadable(file, bad.readAll(file, ByteBuffer.allocate(length), at), at);
+            }
+            file.force();
+        }
+    }
+
+    /**
+     * Deletes the segments before the log's start, or sets them aside while a group has lost an unknown number of
+     * entries.
+     */
+    private void removeSegmentsBefore(int first) throws IOException {
+        boolean repairing = !catalog.groups(group -> group.promised().index() == Long.MAX_VALUE
+                        && !replay.logOf(group).last().isAtLeastAsUpToDateAs(group.promised()))
+                .isEmpty();
+        for (int number : SharedNames.segments(files).headSet(first)) {
+            String name = SharedNames.segment(number);
+            if (repairing) {
+                disk.rename(name, name + FileNames.SET_ASIDE);
+            } else {
+                disk.delete(name);
+            }
+        }
+        for (String name : files) {
+            if (!repairing && FileNames.isSetAside(name)) {
+                disk.delete(name);
+            }
+        }
+    }
+}

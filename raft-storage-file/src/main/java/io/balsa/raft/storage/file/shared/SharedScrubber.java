@@ -1,0 +1,173 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Rereads the catalog, the sealed segments and each open group's newest snapshot, in small steps. Not thread-safe. */
+public final class SharedScrubber implements Closeable {
+
+    private static final int STEP_BYTES = 256 * 1024;
+    private static final long ROUND_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    // The catalog grows with the groups, so it is reread at a low, fixed rate, which bounds an idle host's work.
+    private static final int CATALOG_BYTES_PER_SECOND = 64 * 1024;
+
+    private final SharedStore store;
+    private final Deque<String> catalogs = new ArrayDeque<>();
+    private final NavigableSet<Integer> segments = new TreeSet<>();
+    private final Deque<Integer> groups = new ArrayDeque<>();
+    private final WalScan scan;
+    private @Nullable SnapshotSource snapshot;
+    private @Nullable GroupStorage snapshotOwner;
+    private long position;
+    private long generation; // of the group's snapshots when this one was chosen
+    private long catalogDueNanos; // decreases by each pause
+
+    SharedScrubber(SharedStore store) {
+        this.store = store;
+        scan = new WalScan(store.parts.disk(), store.parts.host().storeId(), segments);
+    }
+
+    /**
+     * Returns the nanoseconds until the next step. A small file counts as a minimum size, which limits how often files
+     * are opened.
+     */
+    public long step() throws IOException {
+        long bytesPerSecond = store.parts.settings().scrubBytesPerSecond();
+        if (bytesPerSecond == 0) {
+            return Long.MAX_VALUE;
+        }
+        long pauseNanos = step(bytesPerSecond);
+        catalogDueNanos = Math.max(0, catalogDueNanos - pauseNanos);
+        return pauseNanos;
+    }
+
+    private long step(long bytesPerSecond) throws IOException {
+        long bytes = 0;
+        if (!catalogs.isEmpty()) {
+            bytes = readCatalog(catalogs.remove());
+            catalogDueNanos += TimeUnit.SECONDS.toNanos(bytes) / CATALOG_BYTES_PER_SECOND;
+        } else if (!segments.isEmpty()) {
+            bytes = readSegment(segments.first());
+        } else if (!groups.isEmpty()) {
+            readSnapshot(groups.element());
+        } else {
+            if (catalogDueNanos == 0) {
+                catalogs.addAll(SharedNames.CATALOGS);
+            }
+            store.segments.sealed().forEach(segment -> segments.add(segment.number()));
+            groups.addAll(store.withSnapshots);
+            return ROUND_PAUSE_NANOS;
+        }
+        return TimeUnit.SECONDS.toNanos(Math.max(bytes, Math.min(STEP_BYTES, bytesPerSecond / 16 + 1)))
+                / bytesPerSecond;
+    }
+
+    private long readCatalog(String name) throws IOException {
+        long version = store.catalog.durableVersion();
+        CatalogImage.Copy copy = CatalogImage.Copy.read(
+                store.parts.disk(), name, store.parts.host().storeId());
+        if (copy.version() < version) {
+            store.report(name + " does not reach version " + version);
+            store.collector.onCorruptCatalog();
+        }
+        return copy.bytes().limit();
+    }
+
+    private long readSegment(int segment) throws IOException {
+        long from = position;
+        boolean more = true;
+        try {
+            while (more && position - from < STEP_BYTES) {
+                more = readRecord(segment);
+            }
+        } catch (IOException e) {
+            if (store.segments.isSealed(segment)) {
+                throw e;
+            }
+            more = false;
+        } finally {
+            scan.close(); // an open handle would keep a collected segment's space
+        }
+        long bytes = position - from;
+        if (!more) {
+            segments.remove(segment);
+            position = 0;
+        }
+        return bytes;
+    }
+
+    private boolean readRecord(int segment) throws IOException {
+        Optional<WalScan.Found> found = scan.at(WalMark.offsetOf(segment) + position);
+        if (found.isPresent() && scan.body(found.get().header()).isPresent()) {
+            position += WalHeader.recordBytes(found.get().header().length());
+            return found.get().next().segment() == segment;
+        }
+        if (store.segments.isSealed(segment)) {
+            store.report(SharedNames.segment(segment) + ", byte " + position + ": the log record is corrupt");
+            store.collector.onCorruptSegment(segment);
+        }
+        return false;
+    }
+
+    /** Reads the next portion of a group's snapshot. A failure affects only that group, which replaces the snapshot. */
+    private void readSnapshot(int id) {
+        GroupStorage group = snapshotOwner == null ? store.views.get(id) : snapshotOwner;
+        if (snapshot == null && group != null) {
+            generation = group.snapshotGeneration();
+        }
+        Optional<LogPosition> last = snapshot != null
+                ? Optional.of(snapshot.info().last())
+                : Optional.ofNullable(group).flatMap(GroupStorage::newestSnapshot);
+        if (group != null && last.isPresent()) {
+            try {
+                if (readBlocks(group, last.get())) {
+                    return;
+                }
+                group.onIntactSnapshot();
+            } catch (StorageException e) {
+                group.onCorruptSnapshot(
+                        generation,
+                        e instanceof CorruptionException corrupt ? corrupt.finding() : String.valueOf(e.getMessage()));
+            }
+        }
+        groups.remove();
+        close();
+    }
+
+    private boolean readBlocks(GroupStorage group, LogPosition last) {
+        snapshotOwner = group;
+        SnapshotSource source = snapshot == null ? group.openSnapshot(last).orElse(null) : snapshot;
+        snapshot = source;
+        if (source == null) {
+            return false;
+        }
+        long size = source.info().sizeBytes();
+        position += source.read(position, ByteBuffer.allocate((int) Math.min(STEP_BYTES, size - position)));
+        return position < size;
+    }
+
+    @Override
+    public void close() {
+        SnapshotSource source = snapshot;
+        snapshot = null;
+        snapshotOwner = null;
+        position = 0;
+        if (source != null) {
+            source.close();
+        }
+    }
+}

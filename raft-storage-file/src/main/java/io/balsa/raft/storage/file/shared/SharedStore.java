@@ -1,0 +1,201 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.io.Closing;
+import io.balsa.raft.storage.file.io.IoErrors;
+import io.balsa.raft.storage.file.snapshot.SnapshotImport;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.slf4j.LoggerFactory;
+
+/** An open shared store: its files and the groups in them. Threads are as {@link HostStorage} describes. */
+public final class SharedStore implements Closeable {
+
+    private static final int MAX_GROUPS_TO_COMPACT = 256;
+
+    public final SharedParts parts;
+    public final Catalog catalog;
+    final WalSegments segments;
+    final WalWriter writer;
+    final GroupDirectories directories;
+    public final WalCollector collector;
+    public final SharedScrubber scrubber;
+    public final Map<Integer, GroupIndex> indexes = new ConcurrentSkipListMap<>();
+    final Map<Integer, GroupStorage> views = new ConcurrentSkipListMap<>();
+    // Periodic work visits only these groups, so that its cost does not grow with the number of idle ones.
+    final Set<Integer> suspects = new ConcurrentSkipListSet<>();
+    final Set<Integer> withSnapshots = new ConcurrentSkipListSet<>();
+    private final Closeable lock;
+
+    SharedStore(
+            SharedParts parts,
+            Catalog catalog,
+            WalSegments segments,
+            WalWriter writer,
+            GroupDirectories directories,
+            Closeable lock) {
+        this.parts = parts;
+        this.catalog = catalog;
+        this.segments = segments;
+        this.writer = writer;
+        this.directories = directories;
+        this.lock = lock;
+        collector = new WalCollector(this);
+        scrubber = new SharedScrubber(this);
+    }
+
+    GroupIndex addIndex(int group, ReplayedLog log) {
+        GroupIndex index = new GroupIndex(group, catalog, segments, suspects, log);
+        indexes.put(group, index);
+        return index;
+    }
+
+    /** Checks that a group can be created, and removes files that an interrupted deletion or import left. */
+    void prepare(int group, IdentityFile owner) throws IOException {
+        NodeIdentity host = parts.host();
+        IdentityFile.requireOwner(
+                parts.disk(),
+                host,
+                new NodeIdentity(host.cluster(), owner.identity().node(), 0));
+        directories.delete(group);
+        catalog.reserve(catalog.entry(group).created(owner));
+    }
+
+    /** Durably adds a prepared group whose log begins after {@code base}. */
+    GroupIndex create(int group, IdentityFile owner, LogPosition base) {
+        GroupIndex index = addIndex(group, new ReplayedLog(LogPosition.ZERO, List.of()));
+        catalog.commit(index.update(entry -> entry.created(owner).withBase(base).withTermAtLeast(base.term())));
+        return index;
+    }
+
+    /** Durably adds a group that begins with this snapshot. */
+    public void seed(int group, long storeId, SnapshotInfo snapshot, InputStream contents) throws IOException {
+        NodeIdentity host = parts.host();
+        NodeIdentity replica = new NodeIdentity(NodeIdentity.groupName(host.cluster(), group), host.node(), storeId);
+        IdentityFile owner = new IdentityFile(replica, snapshot.membership());
+        prepare(group, owner);
+        directories.create(group);
+        new SnapshotImport(directories.of(group), replica, snapshot).publish(contents);
+        create(group, owner, snapshot.last());
+    }
+
+    public void delete(int group) {
+        GroupIndex index = indexes.get(group);
+        if (index == null || views.containsKey(group)) {
+            throw new IllegalStateException(
+                    "group " + group + " cannot be deleted: it is " + (index == null ? "not stored" : "open"));
+        }
+        catalog.commit(index.update(entry -> entry.tombstone(CatalogEntry.State.DELETING)));
+        indexes.remove(group);
+        deleteFiles(group);
+    }
+
+    public void finishDeletion(int group) {
+        if (catalog.entry(group).state() == CatalogEntry.State.DELETING) {
+            deleteFiles(group);
+            catalog.commit(catalog.update(group, entry -> entry.tombstone(CatalogEntry.State.DELETED)));
+        }
+    }
+
+    private void deleteFiles(int group) {
+        try {
+            directories.delete(group);
+        } catch (IOException e) {
+            throw failure("delete the snapshots of group " + group, e);
+        }
+    }
+
+    Optional<EntryRun> read(WalRun run) {
+        try {
+            return segments.read(run);
+        } catch (IOException e) {
+            throw failure("read the log", e);
+        }
+    }
+
+    /** A failure that leaves the store usable. */
+    public StorageException failure(String action, IOException cause) {
+        return new StorageException(
+                "cannot " + action + " in " + parts.disk() + ": " + IoErrors.reasonOf(cause), cause);
+    }
+
+    /** Logs corruption, which may belong to no group that could report it. */
+    void report(String finding) {
+        LoggerFactory.getLogger("io.balsa.raft")
+                .warn(
+                        "node={} cluster={} is repairing corruption in {}: {}; check the disk",
+                        parts.host().node().value(),
+                        parts.host().cluster(),
+                        parts.disk(),
+                        finding);
+    }
+
+    public SortedSet<Integer> corruptGroups() {
+        SortedSet<Integer> groups = new TreeSet<>();
+        for (int id : List.copyOf(suspects)) {
+            suspects.remove(id); // before the check, so that a concurrent finding is kept
+            GroupStorage view = views.get(id);
+            if (view != null && view.corruption().isPresent()) {
+                groups.add(id);
+            }
+        }
+        suspects.addAll(groups);
+        return groups;
+    }
+
+    /** The largest open groups, if together they exceed the limit. Closed groups cannot compact, so they do not count. */
+    public List<Integer> groupsToCompact(long maxLiveBytes) {
+        long limit = writer.isFull() ? Math.min(maxLiveBytes, parts.settings().segmentBytes() / 2) : maxLiveBytes;
+        if (segments.totalLiveBytes() <= limit) {
+            return List.of();
+        }
+        List<Map.Entry<Integer, Long>> sizes = indexes.values().stream()
+                .filter(index -> views.containsKey(index.id()))
+                .map(index -> Map.entry(index.id(), index.liveBytes()))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .toList();
+        long live = sizes.stream().mapToLong(Map.Entry::getValue).sum();
+        // List every group of at least half the mean size, so that a few that cannot compact do not block the rest.
+        return sizes.stream()
+                .filter(size -> live > limit && 2 * size.getValue() >= live / sizes.size())
+                .limit(MAX_GROUPS_TO_COMPACT)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Records the end of the log in the catalog, which makes all later corruption detectable. */
+    @Override
+    public void close() throws IOException {
+        try (lock;
+                catalog;
+                segments;
+                writer;
+                scrubber) {
+            Closing.all(
+                    views.values().stream().<Closeable>map(view -> view::close).toList());
+            if (!parts.latch().hasFailed()) {
+                writer.finish();
+                indexes.values().forEach(GroupIndex::recordBase);
+                catalog.commitAll();
+            }
+        } finally {
+            parts.latch().fail(new StorageException("it is closed"));
+        }
+    }
+}

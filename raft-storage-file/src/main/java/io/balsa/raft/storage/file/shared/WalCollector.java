@@ -1,0 +1,128 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.StorageFullException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Frees the oldest segment by copying its live runs to the end of the log. Only the oldest may go: a later one may hold the record
+ * that truncated an earlier one's entries. Runs on the log thread, so no append comes between choosing a run and copying it.
+ */
+public final class WalCollector {
+
+    private static final int STEP_BYTES = 1024 * 1024;
+
+    private final SharedStore store;
+    private final Deque<GroupIndex> remaining = new ArrayDeque<>();
+    private final AtomicInteger corruptThrough = new AtomicInteger(-1);
+    private final AtomicBoolean catalogCorrupt = new AtomicBoolean();
+    private long nextIndex;
+
+    WalCollector(SharedStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Schedules collection up to this segment, which reveals the groups with corrupt entries in it. Any thread may call
+     * it.
+     */
+    void onCorruptSegment(int segment) {
+        store.segments.onCorrupt(segment);
+        corruptThrough.accumulateAndGet(segment, Math::max);
+    }
+
+    void onCorruptCatalog() {
+        catalogCorrupt.set(true);
+    }
+
+    /** Returns whether another step is due. */
+    public boolean step() {
+        store.writer.allowProbe();
+        if (catalogCorrupt.getAndSet(false)) {
+            store.catalog.rewrite();
+        }
+        int segmentBytes = store.parts.settings().segmentBytes();
+        long budget =
+                Math.min(STEP_BYTES, segmentBytes / 4) + 2 * store.writer.takeAppendedBytes(); // outpaces the appends
+        while (budget > 0 && isDue()) {
+            WalSegments.Sealed oldest = store.segments.sealed().get(0);
+            if (store.segments.liveBytes(oldest.number()) == 0) {
+                retire(oldest);
+                budget -= segmentBytes / 4;
+            } else {
+                try {
+                    budget -= copy(oldest.number(), Math.min(budget, STEP_BYTES));
+                } catch (StorageFullException e) {
+                    return false; // hasRoom reports the full disk to the groups
+                }
+            }
+        }
+        return isDue();
+    }
+
+    private boolean isDue() {
+        List<WalSegments.Sealed> sealed = store.segments.sealed();
+        if (sealed.isEmpty()) {
+            return false;
+        }
+        int oldest = sealed.get(0).number();
+        long live = sealed.stream()
+                .mapToLong(segment -> store.segments.liveBytes(segment.number()))
+                .sum();
+        long garbage = sealed.stream().mapToLong(WalSegments.Sealed::bytes).sum() - live;
+        long tolerated =
+                store.writer.isFull() ? live / 8 : live + store.parts.settings().segmentBytes();
+        return !remaining.isEmpty()
+                || store.segments.liveBytes(oldest) == 0
+                || oldest <= corruptThrough.get()
+                || garbage > tolerated;
+    }
+
+    private long copy(int segment, long budget) {
+        if (remaining.isEmpty()) {
+            remaining.addAll(store.indexes.values());
+            nextIndex = 0;
+        }
+        long copied = 0;
+        while (copied < budget && !remaining.isEmpty()) {
+            GroupIndex group = remaining.element();
+            Optional<GroupIndex.Movable> next = group.nextIn(segment, nextIndex);
+            if (next.isPresent()) {
+                move(group, next.get().run(), next.get().label());
+                nextIndex = next.get().run().first();
+                copied += next.get().run().diskBytes();
+            } else {
+                remaining.remove();
+                nextIndex = 0;
+            }
+        }
+        return Math.max(copied, WalHeader.BYTES);
+    }
+
+    private void move(GroupIndex group, WalRun run, WalLabel label) {
+        Optional<EntryRun> entries = store.read(run).map(whole -> whole.slice(run.first(), run.last()));
+        WalRun copy = store.writer.append(label, entries);
+        group.move(run, copy);
+        if (entries.isEmpty()) {
+            group.markCorrupt(copy);
+        }
+    }
+
+    /**
+     * Removes a segment. Everything that made its records obsolete becomes durable first: copies, truncations, bases
+     * and tombstones.
+     */
+    private void retire(WalSegments.Sealed segment) {
+        remaining.clear();
+        store.writer.sync();
+        store.indexes.values().forEach(GroupIndex::recordBase);
+        store.catalog.startLogAt(segment.next());
+        store.catalog.commitAll();
+        store.writer.retire(segment);
+    }
+}

@@ -1,0 +1,60 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import java.nio.ByteBuffer;
+
+/**
+ * Describes the contents of a record in the shared log. A run's label is stored twice: in its header and in a later
+ * summary.
+ */
+record WalLabel(int kind, int group, int epoch, long first, int count, long term, boolean membership) {
+
+    static final int BYTES = 32;
+
+    /** A run that replaces its group's entries from its first index on. */
+    static final int RUN = 1;
+
+    /** The collector's copy of a run, which truncates nothing. It has no body if the original was corrupt. */
+    static final int MOVED = 2;
+
+    /** The labels of the runs since the previous summary. */
+    static final int SUMMARY = 3;
+
+    /** The last record of a segment. */
+    static final int END = 4;
+
+    static WalLabel of(int kind) {
+        return new WalLabel(kind, 0, 0, 0, 0, 0, false);
+    }
+
+    static WalLabel of(CatalogEntry group, EntryRun run) {
+        return new WalLabel(
+                RUN,
+                group.id(),
+                group.epoch(),
+                run.firstIndex(),
+                run.count(),
+                run.term(),
+                run.kind() == EntryKind.MEMBERSHIP);
+    }
+
+    boolean hasEntries() {
+        return kind == RUN || kind == MOVED;
+    }
+
+    void encode(ByteBuffer out) {
+        out.putShort((short) kind)
+                .putInt(group)
+                .putInt(epoch)
+                .putLong(first)
+                .putInt(count)
+                .putLong(term);
+        out.putShort((short) (membership ? 1 : 0));
+    }
+
+    static WalLabel decode(ByteBuffer in) {
+        return new WalLabel(
+                in.getShort(), in.getInt(), in.getInt(), in.getLong(), in.getInt(), in.getLong(), in.getShort() != 0);
+    }
+}

@@ -1,0 +1,246 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.io.Corruption;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * One pass over the shared log, which finds each group's runs and the log's end. Writes nothing.
+ *
+ * <p>An invalid record ends the log, unless the catalog or a later header shows that it was synced. In that case it is
+ * corrupt, and is replayed without a body, using the label from its header or from a summary. If both labels are lost,
+ * the gap in the sequence numbers reveals the run, but not its group.
+ */
+final class WalReplay {
+
+    private record Pending(WalLabel label, long offset, int length) {}
+
+    private final Disk disk;
+    private final CatalogImage catalog;
+    private final WalScan scan;
+    private final Map<Integer, NavigableMap<Long, WalRun>> runs = new HashMap<>();
+    private final NavigableMap<Integer, Pending> pending = new TreeMap<>(); // keyed by sequence minus "applied"
+    private final List<WalSegments.Sealed> sealed = new ArrayList<>();
+    private final List<Long> tornHeaders = new ArrayList<>();
+    private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first of each segment
+    private List<WalLabel> unsummarized = List.of();
+    private Optional<CorruptionException> unattributed = Optional.empty();
+    private WalMark end;
+    private int applied;
+    private long gapOffset;
+    private long synced;
+    private long catalogVersion;
+
+    private WalReplay(Disk disk, CatalogImage catalog, WalScan scan) {
+        this.disk = disk;
+        this.catalog = catalog;
+        this.scan = scan;
+        end = catalog.start();
+        applied = end.sequence();
+        synced = catalog.synced().offset();
+    }
+
+    static WalReplay of(Disk disk, long storeId, CatalogImage catalog, List<String> files) throws IOException {
+        try (WalScan scan = new WalScan(disk, storeId, SharedNames.segments(files))) {
+            WalReplay replay = new WalReplay(disk, catalog, scan);
+            replay.replay();
+            return replay;
+        }
+    }
+
+    private void replay() throws IOException {
+        while (true) {
+            Optional<WalScan.Found> found =
+                    scan.at(end.offset()).filter(next -> next.header().at().chain() == end.chain());
+            Optional<ByteBuffer> body =
+                    found.isPresent() ? scan.body(found.get().header()) : Optional.empty();
+            if (body.isEmpty()) {
+                if (!isCorrupt(found)) {
+                    break;
+                }
+                corruption.computeIfAbsent(
+                        end.segment(), segment -> corruptionAt(end.offset(), "the log record is corrupt"));
+            }
+            if (found.isPresent()) {
+                accept(found.get().header(), body);
+                advance(found.get().next());
+            } else {
+                skipGap();
+            }
+        }
+        unsummarized = pending.values().stream().map(Pending::label).toList();
+        applyPending();
+        if (scan.sizeOf(end.segment()) < Math.max(1, end.position())) {
+            unattributed = Optional.of(corruptionAt(end.offset(), "the segment is missing or truncated"));
+        }
+    }
+
+    /** Whether the invalid record at the end is corrupt. An unreadable one may have been acknowledged, so it is never a torn write. */
+    private boolean isCorrupt(Optional<WalScan.Found> found) throws IOException {
+        long length = (long) WalHeader.BYTES
+                + found.map(record -> record.header().length()).orElse(0);
+        boolean unreadable = scan.isUnreadable(end.offset(), length);
+        if ((unreadable && found.isPresent()) || wasSynced()) {
+            return true;
+        }
+        if (unreadable && unattributed.isEmpty()) {
+            unattributed = Optional.of(corruptionAt(end.offset(), "the end of the log is unreadable"));
+        }
+        return false;
+    }
+
+    private boolean wasSynced() throws IOException {
+        long from = end.offset();
+        while (synced <= end.offset()) {
+            Optional<WalScan.Found> later = scan.search(from);
+            if (later.isEmpty()) {
+                return false;
+            }
+            WalHeader header = later.get().header();
+            note(header);
+            tornHeaders.add(header.at().offset());
+            from = header.at().offset() + WalHeader.ALIGNMENT;
+        }
+        tornHeaders.clear();
+        return true;
+    }
+
+    private void note(WalHeader header) {
+        synced = Math.max(synced, header.synced());
+        catalogVersion = Math.max(catalogVersion, header.catalogVersion());
+    }
+
+    private void accept(WalHeader header, Optional<ByteBuffer> body) {
+        note(header);
+        int count = end.sequence() - applied;
+        if (header.label().hasEntries()) {
+            pending.put(count, new Pending(header.label(), end.offset(), body.isPresent() ? header.length() : 0));
+            return;
+        }
+        if (body.isPresent() && pending.size() < count) {
+            for (int i = count - header.length() / WalLabel.BYTES; i < count; i++) {
+                pending.putIfAbsent(i, new Pending(WalLabel.decode(body.get()), gapOffset, 0));
+            }
+            pending.headMap(0).clear();
+        }
+        applyPending();
+    }
+
+    private void skipGap() throws IOException {
+        gapOffset = end.offset();
+        Optional<WalMark> next = scan.search(gapOffset + WalHeader.ALIGNMENT)
+                .map(found -> found.header().at());
+        advance(Stream.concat(next.stream(), Stream.of(catalog.synced()))
+                .filter(mark -> mark.offset() > gapOffset)
+                .min(Comparator.comparingLong(WalMark::offset))
+                .orElseThrow(() -> corruptionAt(gapOffset, "the log changed while it was read")));
+    }
+
+    private void advance(WalMark next) throws IOException {
+        if (next.segment() != end.segment() && scan.sizeOf(end.segment()) > 0) {
+            sealed.add(new WalSegments.Sealed(end.segment(), end.position(), next));
+        }
+        end = next;
+    }
+
+    private void applyPending() {
+        if (pending.size() != end.sequence() - applied && unattributed.isEmpty()) {
+            unattributed = Optional.of(corruptionAt(gapOffset, "log records of unknown groups are corrupt or missing"));
+        }
+        pending.values().forEach(this::apply);
+        pending.clear();
+        applied = end.sequence();
+    }
+
+    private void apply(Pending record) {
+        WalLabel label = record.label;
+        CatalogEntry group = catalog.entries().get(label.group());
+        if (group == null || group.epoch() != label.epoch()) {
+            return;
+        }
+        NavigableMap<Long, WalRun> log = runs.computeIfAbsent(label.group(), id -> new TreeMap<>());
+        if (label.kind() == WalLabel.RUN) {
+            truncate(log, label.first());
+        }
+        WalRun run = WalRun.of(label, record.offset, record.length);
+        if (run.last() > group.base().index()) {
+            log.put(run.first(), run);
+        }
+    }
+
+    private static void truncate(NavigableMap<Long, WalRun> log, long index) {
+        while (!log.isEmpty() && log.lastKey() >= index) {
+            log.pollLastEntry();
+        }
+        if (!log.isEmpty()) {
+            log.put(log.lastKey(), log.lastEntry().getValue().before(index));
+        }
+    }
+
+    private CorruptionException corruptionAt(long offset, String problem) {
+        return Corruption.of(
+                disk, SharedNames.segment(WalMark.segmentOf(offset)), WalMark.positionOf(offset), 0, problem);
+    }
+
+    /** A group's log as the records give it, possibly with gaps and corrupt runs. */
+    ReplayedLog logOf(CatalogEntry group) {
+        return new ReplayedLog(
+                        group.base(),
+                        List.copyOf(runs.getOrDefault(group.id(), Collections.emptyNavigableMap())
+                                .values()))
+                .after(group.base());
+    }
+
+    /** Corruption that may have hit any group. */
+    Optional<CorruptionException> unattributed() {
+        return unattributed;
+    }
+
+    /** The first corruption in each segment, including that of obsolete records. */
+    SortedMap<Integer, CorruptionException> corruption() {
+        return corruption;
+    }
+
+    boolean needsNewerCatalog() {
+        return catalogVersion > catalog.version();
+    }
+
+    WalMark end() {
+        return end;
+    }
+
+    long synced() {
+        return synced;
+    }
+
+    /** The offsets of intact headers beyond the end. */
+    List<Long> tornHeaders() {
+        return tornHeaders;
+    }
+
+    boolean hasBadBlockAfterEnd() {
+        return scan.endOfUnreadable() > end.offset();
+    }
+
+    List<WalLabel> unsummarized() {
+        return unsummarized;
+    }
+
+    List<WalSegments.Sealed> sealed() {
+        return sealed;
+    }
+}

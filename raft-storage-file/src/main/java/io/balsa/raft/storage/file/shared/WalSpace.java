@@ -1,0 +1,160 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.NewFile;
+import io.balsa.raft.storage.file.directory.Preallocation;
+import io.balsa.raft.storage.file.directory.Reserve;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.io.DiskFullException;
+import io.balsa.raft.storage.file.io.IoStep;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The disk space that the shared log holds back: a retired segment for reuse, a reserve for writes in flight, one for elections, and a
+ * segment's worth for snapshots and the collector's copies. The writer's lock guards it.
+ */
+final class WalSpace {
+
+    private final Disk disk;
+    private final int segmentBytes;
+    private final WalSegments segments;
+    private final Reserve forWrites;
+    private final Reserve forCopies;
+    private final Reserve forElections;
+    private boolean hasSpare;
+    private boolean lentToCollector;
+    private volatile boolean probed;
+    private volatile boolean full;
+
+    WalSpace(Disk disk, int segmentBytes, WalSegments segments) throws IOException {
+        this.disk = disk;
+        this.segmentBytes = segmentBytes;
+        this.segments = segments;
+        forWrites = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
+        forElections = Reserve.forElections(disk, Math.min(Preallocation.reserve(segmentBytes), segmentBytes / 4));
+        forCopies =
+                new Reserve(disk, SharedNames.COLLECTION_RESERVE, segmentBytes + Preallocation.reserve(segmentBytes));
+    }
+
+    /** Whether {@link #isFull} is up to date. Neither method needs the lock. */
+    boolean isProbed() {
+        return probed;
+    }
+
+    boolean isFull() {
+        return full;
+    }
+
+    /** Allows another probe. Thousands of groups ask for space, so a failed probe is cached until this call. */
+    void allowProbe() {
+        if (full) {
+            probed = false;
+        }
+    }
+
+    void probe() throws IOException {
+        full = lentToCollector || !(ensureReserves() || (releaseSpare() && ensureReserves()));
+        probed = true;
+    }
+
+    private boolean ensureReserves() throws IOException {
+        return forElections.ensure() && (!segments.hasSealed() || forCopies.ensure()) && forWrites.ensure();
+    }
+
+    /** Runs an allocation for a record of this kind, releasing held space until it succeeds. */
+    void allocate(int kind, IoStep allocation) throws IOException {
+        while (true) {
+            try {
+                allocation.run();
+                return;
+            } catch (DiskFullException e) {
+                if (!release(kind)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean release(int kind) throws IOException {
+        if (releaseSpare()) {
+            return true;
+        }
+        full = true;
+        probed = false;
+        if (forWrites.release()) {
+            return true;
+        }
+        lentToCollector = kind == WalLabel.MOVED && forCopies.release();
+        return lentToCollector;
+    }
+
+    /** Releases some space for a snapshot, and returns whether there was any. */
+    boolean lend() throws IOException {
+        probed = false;
+        return releaseSpare() || forCopies.lend() || forWrites.lend();
+    }
+
+    void growForElection(DiskFile segment, long size) throws IOException {
+        probed = false;
+        forElections.grow(segment, size);
+    }
+
+    void requireNotLent() throws DiskFullException {
+        if (lentToCollector) {
+            throw new DiskFullException(new IOException("garbage collection needs the remaining space"));
+        }
+    }
+
+    private boolean releaseSpare() throws IOException {
+        if (!hasSpare) {
+            return false;
+        }
+        hasSpare = false;
+        disk.delete(SharedNames.SPARE);
+        return true;
+    }
+
+    /** Makes an empty segment durable. A reused file's old records name other offsets, so they are invalid. */
+    void createSegment(int number) throws IOException {
+        String name = SharedNames.segment(number);
+        if (hasSpare) {
+            hasSpare = false;
+            disk.rename(SharedNames.SPARE, name);
+            disk.syncDirectory();
+        } else {
+            createSegment(disk, number, segmentBytes);
+        }
+        probed = false;
+    }
+
+    static void createSegment(Disk disk, int number, int segmentBytes) throws IOException {
+        String name = SharedNames.segment(number);
+        NewFile.prepare(disk, name, ByteBuffer.allocate(0), Preallocation.first(segmentBytes))
+                .close();
+        NewFile.publish(disk, name);
+        disk.syncDirectory();
+    }
+
+    void recycle(WalSegments.Sealed segment) throws IOException {
+        String name = SharedNames.segment(segment.number());
+        if (hasSpare || full || segment.bytes() > segmentBytes || segments.mayBeCorrupt(segment.number())) {
+            disk.delete(name);
+        } else {
+            disk.rename(name, SharedNames.SPARE);
+            hasSpare = true;
+        }
+        lentToCollector = false;
+        if (full) {
+            probe(); // take the reserves back before appends use the space
+        }
+    }
+
+    void releaseAll() throws IOException {
+        releaseSpare();
+        forWrites.release();
+        forCopies.release();
+    }
+}

@@ -1,0 +1,312 @@
+package io.balsa.raft.storage.file.shared;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.StorageFullException;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.HeaderChecksum;
+import io.balsa.raft.storage.file.directory.Preallocation;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.io.Closing;
+import io.balsa.raft.storage.file.io.DiskFullException;
+import io.balsa.raft.storage.file.io.IoStep;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Appends all groups' records to the shared log through one buffer. The log thread appends; a thread that reopens a group may
+ * sync. The state is consistent at every sync, where a simulator may re-enter.
+ */
+final class WalWriter implements Closeable {
+
+    private static final int MAX_SUMMARY_LABELS = 1024;
+    private static final int STAGING_BYTES = 1024 * 1024;
+    private static final byte[] PADDING = new byte[WalHeader.ALIGNMENT];
+    private static final String WRITE = "write the log";
+
+    private final SharedParts parts;
+    private final int segmentBytes;
+    private final Catalog catalog;
+    private final WalSegments segments;
+    private final WalSpace space;
+    private final ByteBuffer staging;
+    private final Preallocation preallocation;
+    private final HeaderChecksum headerChecksum;
+    private final ByteBuffer headerBytes = ByteBuffer.allocate(WalHeader.BYTES);
+    private final List<WalLabel> unsummarized;
+    private final AtomicLong requiredVersion = new AtomicLong();
+    private DiskFile file;
+    private long written;
+    private long allocated;
+    private long appendedBytes;
+    private long lastRunOffset;
+    private volatile WalMark end;
+    private volatile long synced;
+
+    WalWriter(SharedParts parts, Catalog catalog, WalSegments segments, WalMark end, List<WalLabel> unsummarized)
+            throws IOException {
+        this.parts = parts;
+        this.catalog = catalog;
+        this.segments = segments;
+        this.end = end;
+        this.unsummarized = new ArrayList<>(unsummarized);
+        segmentBytes = parts.settings().segmentBytes();
+        space = new WalSpace(parts.disk(), segmentBytes, segments);
+        staging = ByteBuffer.allocateDirect(Math.min(STAGING_BYTES, segmentBytes));
+        preallocation = new Preallocation(segmentBytes);
+        headerChecksum = new HeaderChecksum(parts.host().storeId());
+        synced = end.offset();
+        file = openActive();
+    }
+
+    private DiskFile openActive() throws IOException {
+        String name = SharedNames.segment(end.segment());
+        DiskFile active = parts.disk().open(name);
+        try {
+            parts.watch().watch(name);
+            allocated = active.size();
+            written = end.position();
+            return active;
+        } catch (IOException | RuntimeException | Error e) {
+            Closing.after(e, active);
+            throw e;
+        }
+    }
+
+    /** Makes this catalog version durable before any later record, and by the next sync. */
+    void require(long catalogVersion) {
+        requiredVersion.accumulateAndGet(catalogVersion, Math::max);
+    }
+
+    /**
+     * Appends a run. If {@code run} is empty, appends a record without a body, which marks the run as lost.
+     *
+     * @throws StorageFullException if the disk is full; nothing was appended
+     */
+    synchronized WalRun append(WalLabel label, Optional<EntryRun> run) {
+        int length = run.isPresent() ? run.get().sizeBytes() : 0;
+        parts.latch().run(WRITE, () -> {
+            allocate(label, run, length);
+            lastRunOffset = end.offset();
+            if (run.isPresent()) {
+                stage(label, run.get().encoded(), run.get().checksum());
+                segments.onStaged(lastRunOffset, run.get());
+            } else {
+                stage(label, ByteBuffer.allocate(0), 0);
+            }
+            unsummarized.add(label);
+            if (unsummarized.size() >= MAX_SUMMARY_LABELS) {
+                summarize();
+            }
+        });
+        WalRun appended = WalRun.of(label, lastRunOffset, length);
+        appendedBytes += label.kind() == WalLabel.RUN ? appended.diskBytes() : 0;
+        return appended;
+    }
+
+    /** The bytes that groups have appended since the previous call. */
+    synchronized long takeAppendedBytes() {
+        long bytes = appendedBytes;
+        appendedBytes = 0;
+        return bytes;
+    }
+
+    private void allocate(WalLabel label, Optional<EntryRun> run, int length) throws IOException {
+        try {
+            ensureCapacity(label.kind(), length);
+        } catch (DiskFullException e) {
+            if (label.kind() != WalLabel.RUN
+                    || run.filter(Preallocation::mayUseElectionReserve).isEmpty()) {
+                throw e;
+            }
+            space.growForElection(file, sizeWith(length));
+            allocated = file.size();
+        }
+    }
+
+    private void ensureCapacity(int kind, int length) throws IOException {
+        if (kind == WalLabel.RUN) {
+            space.requireNotLent();
+        }
+        if (end.position() > 0 && sizeWith(length) > segmentBytes) {
+            space.allocate(kind, () -> space.createSegment(end.segment() + 1));
+            seal();
+        }
+        if (sizeWith(length) > allocated) {
+            space.allocate(kind, () -> grow(sizeWith(length)));
+        }
+    }
+
+    /**
+     * The segment size needed for this body, a summary and the end record, so that sealing and closing need no space.
+     */
+    private long sizeWith(int length) {
+        return end.position()
+                + WalHeader.recordBytes(length)
+                + 2L * WalHeader.BYTES
+                + (unsummarized.size() + 1L) * WalLabel.BYTES;
+    }
+
+    private void grow(long needed) throws IOException {
+        long size = preallocation.grown(allocated, needed);
+        try {
+            file.preallocate(size);
+            allocated = size;
+        } catch (IOException e) {
+            if (!parts.disk().isFull(e)) {
+                throw e;
+            }
+            file.truncate(allocated);
+            throw new DiskFullException(e);
+        }
+    }
+
+    /**
+     * Ends the active segment. The next one must be durable already, and the end record is synced before that is
+     * written to.
+     */
+    private void seal() throws IOException {
+        summarize();
+        WalMark last = end;
+        stage(WalLabel.of(WalLabel.END), ByteBuffer.allocate(0), 0);
+        force();
+        parts.watch().check();
+        parts.watch().forget(SharedNames.segment(last.segment()));
+        file.close();
+        file = openActive();
+        segments.seal(new WalSegments.Sealed(last.segment(), last.position(), end));
+    }
+
+    private void summarize() throws IOException {
+        if (!unsummarized.isEmpty()) {
+            ByteBuffer body = ByteBuffer.allocate(unsummarized.size() * WalLabel.BYTES);
+            unsummarized.forEach(label -> label.encode(body));
+            unsummarized.clear();
+            body.flip();
+            stage(WalLabel.of(WalLabel.SUMMARY), body, WalHeader.checksum(0, body));
+        }
+    }
+
+    private void stage(WalLabel label, ByteBuffer body, int checksum) throws IOException {
+        int length = body.remaining();
+        if (WalHeader.recordBytes(length) > staging.remaining()) {
+            flush();
+        }
+        long version = Math.max(requiredVersion.get(), catalog.durableVersion());
+        WalHeader header = new WalHeader(end, synced, version, length, checksum, label);
+        ByteBuffer encoded = header.encode(headerBytes, headerChecksum);
+        staging.put(encoded);
+        while (body.remaining() > staging.remaining()) {
+            int part = staging.remaining();
+            staging.put(body.slice(body.position(), part));
+            body.position(body.position() + part);
+            flush();
+        }
+        staging.put(body);
+        int padding = (int) (WalHeader.aligned(length) - length);
+        if (padding > staging.remaining()) {
+            flush();
+        }
+        staging.put(PADDING, 0, padding);
+        end = header.next(encoded);
+    }
+
+    private void flush() throws IOException {
+        while (requiredVersion.get() > catalog.durableVersion()) {
+            catalog.commit(requiredVersion.get());
+        }
+        if (staging.position() > 0) {
+            file.writeAll(staging.flip(), written);
+            written += staging.limit();
+            staging.clear();
+        }
+        segments.onFlushed();
+    }
+
+    /** Makes all records, and the catalog changes that they require, durable. */
+    void sync() {
+        if (synced < end.offset() || requiredVersion.get() > catalog.durableVersion()) {
+            locked(this::force);
+        }
+        parts.latch().check();
+    }
+
+    boolean isSynced(long offset) {
+        return offset < synced;
+    }
+
+    private void force() throws IOException {
+        flush();
+        WalMark target = end;
+        if (synced >= target.offset()) {
+            return;
+        }
+        try {
+            file.force();
+        } catch (IOException e) {
+            if (WalMark.segmentOf(synced) <= target.segment()) { // otherwise an inner call has sealed and closed it
+                throw e;
+            }
+        }
+        parts.latch().check();
+        if (synced < target.offset()) {
+            if (WalMark.segmentOf(synced) == target.segment()) {
+                preallocation.onSync(target.offset() - synced);
+            }
+            synced = target.offset();
+            catalog.onLogSynced(target);
+        }
+    }
+
+    boolean hasRoom() {
+        if (!space.isProbed()) {
+            locked(space::probe);
+        }
+        return !space.isFull();
+    }
+
+    boolean isFull() {
+        return space.isFull();
+    }
+
+    void allowProbe() {
+        space.allowProbe();
+    }
+
+    /** Releases some space for a snapshot, and returns whether there was any. */
+    boolean lendSpace() {
+        boolean[] lent = {false};
+        locked(() -> lent[0] = space.lend());
+        return lent[0];
+    }
+
+    /** Removes a segment that lies before the durable start of the log. */
+    void retire(WalSegments.Sealed segment) {
+        locked(() -> {
+            segments.retire(segment.number());
+            space.recycle(segment);
+        });
+    }
+
+    /** Prepares a clean close. */
+    void finish() {
+        locked(() -> {
+            space.releaseAll();
+            summarize();
+            force();
+        });
+    }
+
+    private synchronized void locked(IoStep step) {
+        parts.latch().run(WRITE, step);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        file.close();
+    }
+}

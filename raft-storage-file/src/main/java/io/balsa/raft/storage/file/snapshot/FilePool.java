@@ -1,0 +1,147 @@
+package io.balsa.raft.storage.file.snapshot;
+
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.io.BadBlocks;
+import io.balsa.raft.storage.file.io.IoStep;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The contents of all file sets in a directory, each stored once under its SHA-256. A file gets that name only when it is
+ * complete and synced, and is never written again, because it may be a link to a live database file. Thread-safe.
+ */
+final class FilePool {
+
+    private final Disk disk;
+    private final IoStep upgradeFormat;
+    private final IoStep syncDirectory;
+    private volatile boolean used;
+    private boolean anySetAside;
+
+    /** A pool whose store needs no format upgrade and is abandoned at the first failure. */
+    FilePool(Disk disk) {
+        this(disk, () -> {}, disk::syncDirectory);
+    }
+
+    FilePool(Disk disk, IoStep upgradeFormat, IoStep syncDirectory) {
+        this.disk = disk;
+        this.upgradeFormat = upgradeFormat;
+        this.syncDirectory = syncDirectory;
+    }
+
+    /** Raises the store's format. Call it before writing a file set, which an older release would delete as corrupt. */
+    synchronized void prepare() throws IOException {
+        if (!used) {
+            upgradeFormat.run();
+            sync();
+            used = true;
+        }
+    }
+
+    /** Whether {@link #prepare} has succeeded. */
+    boolean isUsed() {
+        return used;
+    }
+
+    void sync() throws IOException {
+        syncDirectory.run();
+    }
+
+    /** Reads the block at this offset and returns whether it is intact. */
+    static boolean readBlock(DiskFile file, FileManifest.Entry entry, long offset, ByteBuffer into) throws IOException {
+        return entry.matches(offset, BadBlocks.read(file, into.clear().limit(entry.blockBytesAt(offset)), offset));
+    }
+
+    /** Gives a complete, synced file its content name, replacing any other copy. */
+    synchronized void add(String temporary, FileManifest.Entry entry) throws IOException {
+        disk.rename(temporary, FileNames.content(entry));
+    }
+
+    /** The entries of all manifests, by stored name. Partial transfers count only above {@code coveredIndex}. */
+    Map<String, FileManifest.Entry> referenced(List<String> files, long coveredIndex) throws IOException {
+        Map<String, FileManifest.Entry> entries = new TreeMap<>();
+        for (String name : files) {
+            if (FileNames.isSnapshot(name)
+                    || (FileNames.isPart(name) && FileNames.lastOf(name).index() > coveredIndex)
+                    || (FileNames.isSetAside(name)
+                            && FileNames.isSnapshot(FileNames.stripSuffix(FileNames.SET_ASIDE, name)))) {
+                entriesOf(name).forEach(entry -> entries.put(FileNames.content(entry), entry));
+            }
+        }
+        return entries;
+    }
+
+    List<FileManifest.Entry> entriesOf(String snapshot) throws IOException {
+        try (DiskFile file = disk.open(snapshot)) {
+            Optional<SnapshotHeader> header = SnapshotHeader.read(file);
+            return header.isEmpty()
+                    ? List.of()
+                    : ManifestFile.read(file, header.get())
+                            .map(FileManifest::entries)
+                            .orElse(List.of());
+        }
+    }
+
+    /** Fails if a file that this draft shares with an older snapshot was set aside after the draft had adopted it. */
+    synchronized void requireFilesOf(String draft) throws IOException {
+        if (!anySetAside) {
+            return;
+        }
+        Set<String> present = Set.copyOf(disk.list());
+        for (FileManifest.Entry entry : entriesOf(draft)) {
+            if (entry.length() > 0 && !present.contains(FileNames.content(entry))) {
+                throw new IOException("its file " + entry.name() + " was found corrupt meanwhile");
+            }
+        }
+    }
+
+    /** Deletes the files that are not {@link #referenced}. No local file set may be in progress. */
+    synchronized void collect(List<String> files, long coveredIndex) throws IOException {
+        List<String> pooled = files.stream().filter(FileNames::isPooled).toList();
+        if (pooled.isEmpty()) {
+            return;
+        }
+        Map<String, FileManifest.Entry> live = referenced(files, coveredIndex);
+        List<String> garbage = pooled.stream()
+                .filter(name -> !live.containsKey(name.replace(FileNames.PART, "")))
+                .toList();
+        if (!garbage.isEmpty()) {
+            sync(); // a crash must not bring back a manifest without its files
+        }
+        for (String name : garbage) {
+            disk.delete(name);
+        }
+    }
+
+    /**
+     * Sets a corrupt file aside. Keeping it lets {@link FileSetWriter} recognise a database file that is a link to it, which
+     * would otherwise get valid checksums in the next snapshot.
+     */
+    synchronized void setAside(String name, long offset) throws IOException {
+        if (!FileNames.isContent(name)) {
+            return;
+        }
+        List<String> files = disk.list();
+        FileManifest.Entry entry = referenced(files, 0).get(name);
+        if (entry == null || !files.contains(name)) {
+            return;
+        }
+        try (DiskFile file = disk.open(name)) {
+            ByteBuffer block = ByteBuffer.allocate(entry.blockBytesAt(offset));
+            if (file.size() == entry.length() && readBlock(file, entry, offset, block)) {
+                return; // an intact copy has replaced the one that the reader had open
+            }
+        }
+        anySetAside = true;
+        disk.rename(name, name + FileNames.CORRUPT);
+        sync();
+    }
+}

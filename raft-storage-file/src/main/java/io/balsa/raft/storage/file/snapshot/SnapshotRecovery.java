@@ -1,0 +1,142 @@
+package io.balsa.raft.storage.file.snapshot;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.storage.file.directory.FileNames;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the newest intact snapshot at startup, and deletes obsolete snapshot files. An older snapshot is read only if
+ * all newer ones are corrupt.
+ */
+public final class SnapshotRecovery {
+
+    /**
+     * The bytes that are verified even if verification is deferred, because every startup reads the library's state
+     * there.
+     */
+    static final int PREFIX_BYTES = 256 * 1024;
+
+    private final Disk disk;
+    private final NodeIdentity identity;
+    private final List<LogPosition> published = new ArrayList<>(); // newest first, without the corrupt ones
+    private final List<LogPosition> parts = new ArrayList<>(); // newest first
+    private final List<CorruptionException> corruption = new ArrayList<>();
+    private Optional<SnapshotInfo> newest = Optional.empty();
+    private Optional<LogPosition> part = Optional.empty();
+    private final List<String> corruptFiles = new ArrayList<>();
+    private boolean hasPooledFiles;
+    private int deleted;
+
+    public SnapshotRecovery(Disk disk, NodeIdentity identity) {
+        this.disk = disk;
+        this.identity = identity;
+    }
+
+    /**
+     * Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. Of a snapshot at or
+     * below {@code resumeIndex}, only the prefix is verified, unless corruption was found earlier. The scrubber reads
+     * the rest.
+     */
+    public void find(List<String> files, long resumeIndex) throws IOException {
+        hasPooledFiles = files.stream().anyMatch(FileNames::isPooled);
+        boolean suspect = files.contains(FileNames.VERIFY) || files.contains(FileNames.REPAIR_MARKER);
+        files.stream().filter(FileNames::isSnapshot).map(FileNames::lastOf).forEach(published::add);
+        files.stream()
+                .filter(FileNames::isPart)
+                .map(name -> FileNames.lastOf(FileNames.stripSuffix(FileNames.PART, name)))
+                .forEach(parts::add);
+        published.sort(Snapshots.OLDEST_FIRST.reversed());
+        parts.sort(Snapshots.OLDEST_FIRST.reversed());
+        while (newest.isEmpty() && corruption.size() < published.size()) {
+            String name = FileNames.snapshot(published.get(corruption.size()));
+            try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, identity)) {
+                if (suspect || !corruption.isEmpty() || snapshot.info().index() > resumeIndex) {
+                    snapshot.verify();
+                } else {
+                    snapshot.verifyPrefix(PREFIX_BYTES);
+                }
+                newest = Optional.of(snapshot.info());
+            } catch (CorruptionException e) {
+                corruption.add(e);
+                corruptFiles.add(name);
+            }
+        }
+        published.subList(0, corruption.size()).clear();
+    }
+
+    /** Deletes the snapshots that are corrupt or surplus, and the partial ones that cannot be resumed. */
+    public void deleteObsolete(int kept) throws IOException {
+        FilePool pool = new FilePool(disk);
+        for (CorruptionException corrupt : corruption) {
+            pool.setAside(corrupt.file(), corrupt.offset());
+        }
+        for (String name : corruptFiles) {
+            delete(name);
+        }
+        while (published.size() > kept) {
+            delete(FileNames.snapshot(published.remove(published.size() - 1)));
+        }
+        for (LogPosition last : parts) {
+            String name = FileNames.snapshot(last) + FileNames.PART;
+            if (part.isEmpty() && isResumable(last, name)) {
+                part = Optional.of(last);
+            } else {
+                delete(name);
+            }
+        }
+        if (hasPooledFiles) {
+            pool.collect(disk.list(), 0);
+        }
+    }
+
+    /** Whether a partial snapshot is newer than the newest complete one, and its header matches its name. */
+    private boolean isResumable(LogPosition last, String name) throws IOException {
+        if (last.index() <= newest.map(SnapshotInfo::index).orElse(0L)) {
+            return false;
+        }
+        try (DiskFile file = disk.open(name)) {
+            return SnapshotHeader.read(file)
+                    .filter(header -> header.identity().equals(identity)
+                            && header.info().last().equals(last))
+                    .isPresent();
+        }
+    }
+
+    private void delete(String name) throws IOException {
+        disk.delete(name);
+        deleted++;
+    }
+
+    /** The corruption of each snapshot newer than {@link #newest}. */
+    public List<CorruptionException> corruption() {
+        return List.copyOf(corruption);
+    }
+
+    /** The newest intact snapshot. */
+    public Optional<SnapshotInfo> newest() {
+        return newest;
+    }
+
+    /** The remaining snapshots, newest first. */
+    public List<LogPosition> published() {
+        return List.copyOf(published);
+    }
+
+    public Recovery.Snapshots report(boolean logRestarted) {
+        return new Recovery.Snapshots(
+                newest.map(SnapshotInfo::last),
+                corruption.stream().map(CorruptionException::getMessage).toList(),
+                logRestarted,
+                part,
+                deleted);
+    }
+}

@@ -1,0 +1,182 @@
+package io.balsa.raft.storage.file.snapshot;
+
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.io.BadBlocks;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/** Writes a snapshot to one file, block by block, in bounded memory. Not thread-safe. */
+final class SnapshotWriter implements DraftWriter {
+
+    // Bounds the unsynced bytes, so that the final sync does not delay the log's syncs for long.
+    static final long FORCE_EVERY_BYTES = 8L * 1024 * 1024;
+
+    private final DiskFile file;
+    private final SnapshotHeader header;
+    private final int headerBytes;
+
+    private final CRC32C checksum = new CRC32C();
+    private ByteBuffer block = ByteBuffer.allocate(SnapshotBlock.HEAD_BYTES).position(SnapshotBlock.HEAD_BYTES);
+    private long blocks; // written so far
+    private long unforced; // bytes
+
+    private SnapshotWriter(DiskFile file, SnapshotHeader header) {
+        this.file = file;
+        this.header = header;
+        this.headerBytes = header.bytes();
+    }
+
+    /**
+     * Creates the file and writes the header.
+     *
+     * @param header has the size and checksum only if they are already known
+     */
+    static SnapshotWriter create(Disk disk, String name, SnapshotHeader header) throws IOException {
+        SnapshotWriter writer = new SnapshotWriter(disk.create(name), header);
+        try {
+            return begun(writer, false);
+        } catch (IOException e) {
+            disk.delete(name);
+            throw e;
+        }
+    }
+
+    /**
+     * Resumes writing after the last complete block of a partial file.
+     *
+     * @return empty if the file's header is corrupt or differs from this one
+     */
+    static Optional<SnapshotWriter> resume(Disk disk, String name, SnapshotHeader header) throws IOException {
+        DiskFile file = disk.open(name);
+        boolean same = false;
+        try {
+            same = SnapshotHeader.read(file).filter(header::equals).isPresent();
+        } finally {
+            if (!same) {
+                file.close();
+            }
+        }
+        return same ? Optional.of(begun(new SnapshotWriter(file, header), true)) : Optional.empty();
+    }
+
+    private static SnapshotWriter begun(SnapshotWriter writer, boolean resumed) throws IOException {
+        boolean begun = false;
+        try {
+            writer.writeHeader(writer.header);
+            if (resumed) {
+                writer.keepCompleteBlocks();
+            }
+            begun = true;
+            return writer;
+        } finally {
+            if (!begun) {
+                writer.close();
+            }
+        }
+    }
+
+    private void writeHeader(SnapshotHeader written) throws IOException {
+        file.writeAll(written.encode(), 0);
+    }
+
+    /**
+     * Verifies and rewrites the complete blocks. After a failed sync they may exist only in the page cache, marked
+     * clean, where no later sync would write them.
+     */
+    private void keepCompleteBlocks() throws IOException {
+        boolean whole = true;
+        while (whole && header.payloadBytes(blocks) == SnapshotBlock.PAYLOAD_BYTES) {
+            ByteBuffer found = BadBlocks.read(file, ByteBuffer.allocate(SnapshotBlock.BYTES), position(blocks));
+            whole = SnapshotBlock.isIntact(header, blocks, found, SnapshotBlock.PAYLOAD_BYTES);
+            if (whole) {
+                checksum.update(found.duplicate().position(SnapshotBlock.HEAD_BYTES));
+                writeBlock(found);
+            }
+        }
+    }
+
+    private long position(long number) {
+        return SnapshotBlock.positionOf(number, headerBytes);
+    }
+
+    @Override
+    public long position() {
+        return blocks * SnapshotBlock.PAYLOAD_BYTES + block.position() - SnapshotBlock.HEAD_BYTES;
+    }
+
+    @Override
+    public boolean isComplete() {
+        return info().equals(header.info());
+    }
+
+    /** The metadata of the bytes written so far. */
+    private SnapshotInfo info() {
+        SnapshotInfo info = header.info();
+        return new SnapshotInfo(
+                info.last(), info.membershipIndex(), info.membership(), position(), (int) checksum.getValue());
+    }
+
+    @Override
+    public void write(ByteBuffer bytes) throws IOException {
+        reserve(bytes.remaining());
+        while (bytes.hasRemaining()) {
+            int length = Math.min(bytes.remaining(), block.remaining());
+            ByteBuffer part = bytes.slice().limit(length);
+            checksum.update(part.duplicate());
+            block.put(part);
+            bytes.position(bytes.position() + length);
+            if (block.position() == SnapshotBlock.BYTES) {
+                writeStaged();
+            }
+        }
+    }
+
+    /** Grows the buffer towards a whole block, which a small snapshot never needs. */
+    private void reserve(long bytes) {
+        if (bytes > block.remaining() && block.capacity() < SnapshotBlock.BYTES) {
+            long wanted = Math.max(block.position() + bytes, 2L * block.capacity());
+            block = ByteBuffer.allocate((int) Math.min(SnapshotBlock.BYTES, wanted))
+                    .put(block.flip());
+        }
+    }
+
+    private void writeStaged() throws IOException {
+        block.flip();
+        block.putInt(0, SnapshotBlock.checksumOf(header, blocks, block));
+        writeBlock(block);
+        block.clear().position(SnapshotBlock.HEAD_BYTES);
+    }
+
+    private void writeBlock(ByteBuffer whole) throws IOException {
+        unforced += whole.remaining();
+        file.writeAll(whole, position(blocks));
+        blocks++;
+        if (unforced >= FORCE_EVERY_BYTES) {
+            file.force();
+            unforced = 0;
+        }
+    }
+
+    /** Writes the last block and syncs the file. No write may follow. */
+    @Override
+    public SnapshotInfo finish() throws IOException {
+        SnapshotInfo info = info();
+        if (block.position() > SnapshotBlock.HEAD_BYTES) {
+            writeStaged();
+        }
+        if (!info.equals(header.info())) {
+            writeHeader(new SnapshotHeader(header.identity(), info));
+        }
+        file.force();
+        return info;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

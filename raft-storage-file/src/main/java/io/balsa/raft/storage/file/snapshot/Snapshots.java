@@ -1,0 +1,312 @@
+package io.balsa.raft.storage.file.snapshot;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.directory.FileNames;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The snapshots of an open store or group. Thread-safe, but the sinks that it returns are not. */
+public final class Snapshots implements Closeable {
+
+    /** Oldest first. */
+    public static final Comparator<LogPosition> OLDEST_FIRST =
+            Comparator.comparingLong(LogPosition::index).thenComparingLong(LogPosition::term);
+
+    /** The store that contains the snapshots. */
+    public interface Owner {
+
+        /** Releases some of the disk space that the store holds back, and returns false if there is none left. */
+        boolean freeSpace() throws IOException;
+
+        /** Makes older releases refuse the store, at the latest when the snapshots' directory is next synced. */
+        void allowFileSets() throws IOException;
+    }
+
+    private final Disk disk;
+    private final Disk draftDisk;
+    private final NodeIdentity identity;
+    private final int kept;
+    private final Owner owner;
+    private final FilePool pool;
+    private final NavigableSet<LogPosition> published = new TreeSet<>(OLDEST_FIRST);
+    private @Nullable SnapshotDraft draft;
+    private boolean closed;
+    private long generation;
+    private boolean foundPooled;
+    private boolean foundCorrupt; // since the newest one was published
+    private volatile @Nullable IOException directoryFailure;
+
+    /**
+     * Takes over a directory's snapshots.
+     *
+     * @param kept how many of the newest to keep
+     * @param published the existing snapshots
+     */
+    public Snapshots(Disk disk, NodeIdentity identity, int kept, Collection<LogPosition> published, Owner owner) {
+        this.disk = disk;
+        this.draftDisk = new BorrowingDisk(disk, () -> owner.freeSpace() || deleteFallback());
+        this.identity = identity;
+        this.kept = kept;
+        this.owner = owner;
+        this.pool = new FilePool(disk, owner::allowFileSets, this::syncDirectory);
+        this.published.addAll(published);
+    }
+
+    /** The last index that the newest snapshot covers; 0 if there is none. */
+    public synchronized long coveredIndex() {
+        return published.isEmpty() ? 0 : published.last().index();
+    }
+
+    public synchronized Optional<LogPosition> newest() {
+        return published.isEmpty() ? Optional.empty() : Optional.of(published.last());
+    }
+
+    /** Changes whenever a snapshot is published, which may replace one at the same position. */
+    public synchronized long generation() {
+        return generation;
+    }
+
+    public synchronized boolean isNewest(LogPosition last) {
+        return !published.isEmpty() && published.last().equals(last);
+    }
+
+    public synchronized boolean has(LogPosition last) {
+        return published.contains(last);
+    }
+
+    /** Begins a local snapshot. First deletes an earlier draft that a failure left behind. */
+    public synchronized SnapshotSink begin(SnapshotInfo unfinished) throws IOException {
+        requireNoDraft();
+        String file = FileNames.LOCAL_SNAPSHOT;
+        if (list().contains(file)) {
+            disk.delete(file);
+        }
+        SnapshotWriter writer = create(file, new SnapshotHeader(identity, unfinished));
+        return opened(new SnapshotDraft(this, file, unfinished, false, writer));
+    }
+
+    private List<String> list() throws IOException {
+        List<String> files = disk.list();
+        foundPooled = files.stream().anyMatch(FileNames::isPooled);
+        return files;
+    }
+
+    /** Fills a local draft with a durable file set. Takes no lock, because hashing may take minutes. */
+    SnapshotInfo writeFiles(String file, SnapshotInfo label, List<SnapshotFile> files, SnapshotFile.Progress progress)
+            throws IOException {
+        FileManifest manifest = new FileSetWriter(draftDisk, pool, progress).write(files);
+        SnapshotInfo info = manifest.describe(label);
+        ManifestFile.write(draftDisk, file, new SnapshotHeader(identity, info), manifest);
+        return info;
+    }
+
+    /** Begins receiving this snapshot, or resumes its transfer. */
+    public synchronized SnapshotSink receive(SnapshotInfo announced) throws IOException {
+        requireNoDraft();
+        String file = FileNames.snapshot(announced.last()) + FileNames.PART;
+        SnapshotHeader header = new SnapshotHeader(identity, announced);
+        @Nullable DraftWriter writer = null;
+        for (String found : list()) {
+            if (found.equals(file)) {
+                writer = IncomingSnapshot.resume(draftDisk, pool, file, header).orElse(null);
+            }
+            if (FileNames.isPart(found) && (writer == null || !found.equals(file))) {
+                disk.delete(found);
+            }
+        }
+        if (writer == null) {
+            writer = new IncomingSnapshot(draftDisk, pool, file, header, create(file, header));
+        }
+        return opened(new SnapshotDraft(this, file, announced, true, writer));
+    }
+
+    private SnapshotWriter create(String file, SnapshotHeader header) throws IOException {
+        try {
+            return SnapshotWriter.create(draftDisk, file, header);
+        } catch (IOException e) {
+            freeSpaceAfter(e);
+            throw e;
+        }
+    }
+
+    /**
+     * Deletes the oldest snapshot to free space, unless it is the only one, or is needed because the newest may be
+     * corrupt.
+     */
+    private synchronized boolean deleteFallback() throws IOException {
+        if (closed || foundCorrupt || published.size() < 2) {
+            return false;
+        }
+        disk.delete(FileNames.snapshot(published.pollFirst()));
+        return true;
+    }
+
+    /** Releases space for the next attempt, after a failure that cannot be retried, such as that of a sync. */
+    void freeSpaceAfter(IOException failure) {
+        if (disk.isFull(failure)) {
+            try {
+                owner.freeSpace();
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+        }
+    }
+
+    private void requireNoDraft() {
+        requireOpen();
+        if (draft != null) {
+            throw new IllegalStateException("another snapshot is being written");
+        }
+    }
+
+    private SnapshotSink opened(SnapshotDraft next) {
+        draft = next;
+        return next;
+    }
+
+    synchronized void requireOpen() {
+        if (closed) {
+            throw new StorageException("the store in " + disk + " is closed");
+        }
+    }
+
+    /** Allows the next draft, now that this one is committed or closed. */
+    synchronized void ended(SnapshotDraft ended) {
+        if (draft == ended) {
+            draft = null;
+        }
+    }
+
+    /** Deletes the file of a draft. */
+    synchronized void delete(String file) throws IOException {
+        requireOpen();
+        disk.delete(file);
+        collect();
+    }
+
+    /** Durably gives a synced draft its final name, then deletes the surplus snapshots. */
+    synchronized void publish(String file, SnapshotInfo info) throws IOException {
+        pool.requireFilesOf(file); // readers set files aside under this lock
+        disk.rename(file, FileNames.snapshot(info.last()));
+        syncDirectory();
+        published.add(info.last());
+        foundCorrupt = false;
+        generation++;
+        deleteOld();
+        collect();
+    }
+
+    private void syncDirectory() throws IOException {
+        requireSoundDirectory();
+        try {
+            disk.syncDirectory();
+        } catch (IOException e) {
+            directoryFailure = e;
+            throw e;
+        }
+    }
+
+    private void collect() {
+        try {
+            if (foundPooled || pool.isUsed()) {
+                pool.collect(disk.list(), coveredIndex());
+            }
+        } catch (IOException e) {
+            // The next snapshot or start deletes them: an unused file does no harm.
+        }
+    }
+
+    private void deleteOld() {
+        while (published.size() > kept) {
+            try {
+                disk.delete(FileNames.snapshot(published.pollFirst()));
+            } catch (IOException e) {
+                // The next startup deletes it: a surplus snapshot does no harm.
+            }
+        }
+    }
+
+    /**
+     * Whether no directory sync has failed. After a failure, a later sync may falsely succeed, so the log must not rely
+     * on one.
+     */
+    public boolean isDirectoryDurable() {
+        return directoryFailure == null;
+    }
+
+    /** Fails every call on the store after a failed directory sync, so that its node stops. */
+    public void requireUsable() {
+        try {
+            requireSoundDirectory();
+        } catch (IOException e) {
+            throw new StorageException("the store in " + disk + " can no longer be used: " + e.getMessage(), e);
+        }
+    }
+
+    private void requireSoundDirectory() throws IOException {
+        IOException failed = directoryFailure;
+        if (failed != null) {
+            throw new IOException("directory sync failed for a new snapshot: " + failed.getMessage(), failed);
+        }
+    }
+
+    /** Opens a snapshot, if it exists. It stays readable after it is deleted. */
+    public synchronized Optional<SnapshotSource> open(LogPosition last) throws IOException {
+        requireOpen();
+        if (!published.contains(last)) {
+            return Optional.empty();
+        }
+        try {
+            StoredSnapshot snapshot = StoredSnapshot.open(disk, FileNames.snapshot(last), identity);
+            snapshot.onCorruption(this::recordCorruption);
+            return Optional.of(snapshot);
+        } catch (CorruptionException e) {
+            recordCorruption(e);
+            throw e;
+        }
+    }
+
+    /** Records corruption on disk, so that a startup that would verify only the first blocks notices it. */
+    private synchronized void recordCorruption(CorruptionException corruption) {
+        if (closed) {
+            return;
+        }
+        foundCorrupt = true;
+        try {
+            if (FileNames.isContent(corruption.file())) {
+                pool.setAside(corruption.file(), corruption.offset());
+            } else if (corruption.offset() >= SnapshotRecovery.PREFIX_BYTES
+                    && !disk.list().contains(FileNames.VERIFY)) {
+                disk.create(FileNames.VERIFY).close();
+            }
+        } catch (IOException e) {
+            corruption.addSuppressed(e);
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        SnapshotDraft abandoned = draft;
+        draft = null;
+        if (abandoned != null) {
+            abandoned.abandon();
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package io.balsa.raft.storage.file.log;
+
+import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
+import static io.balsa.raft.storage.file.fixture.Samples.entries;
+import static io.balsa.raft.storage.file.fixture.Samples.open;
+import static io.balsa.raft.storage.file.fixture.Samples.run;
+import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.fixture.FaultyDisk;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
+import io.balsa.raft.storage.file.fixture.Samples.Contents;
+import io.balsa.raft.storage.file.fixture.Workload;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Corrupts a small store in every possible place, one at a time. With repair disabled, the store must open unchanged or
+ * report the corruption. With repair enabled, it must hold a prefix of its log and record that entries were lost.
+ */
+@Tag("soak")
+@DisplayName("A store never returns a wrong entry or silently loses one")
+class ExhaustiveCorruptionTest {
+
+    private enum Verdict {
+        UNCHANGED,
+        TORN_TAIL,
+        REPORTED
+    }
+
+    /**
+     * A store and its contents.
+     *
+     * @param script the workload that wrote it
+     * @param torn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
+     */
+    private record Sample(String name, Workload script, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
+
+        boolean isTorn(Contents found) {
+            return torn.isPresent()
+                    && found.state().hardState().equals(whole.state().hardState())
+                    && found.state().base().equals(whole.state().base())
+                    && found.entries().size() >= torn.get().entries().size()
+                    && found.entries()
+                            .equals(whole.entries().subList(0, found.entries().size()));
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private static final class Counts {
+
+        private final Map<Verdict, Integer> withoutRepair = new EnumMap<>(Verdict.class);
+        private int corruptions;
+        private int repaired;
+        private int lostNothing;
+        private int unknown;
+        private int refused;
+
+        void print(Sample sample, String what) {
+            System.out.printf(
+                    "%s, %s: %d corruptions; without repair: %s; with repair: %d lost entries (%d an unknown number),"
+                            + " %d had lost no entry, %d refused%n",
+                    sample, what, corruptions, withoutRepair, repaired, unknown, lostNothing, refused);
+        }
+    }
+
+    static Stream<Sample> samples() {
+        FaultyDisk log = new FaultyDisk();
+        Workload ofLog = new Workload(log).script();
+        FaultyDisk snapshots = new FaultyDisk();
+        Workload ofSnapshots = new Workload(snapshots).snapshots();
+        FaultyDisk reused = new FaultyDisk();
+        Workload ofReused = new Workload(reused).reusing();
+        return Stream.of(
+                closed("closed", ofLog, log),
+                closed("closed, with snapshots", ofSnapshots, snapshots),
+                notClosed("not closed", ofLog, log),
+                notClosed("not closed, with snapshots", ofSnapshots, snapshots),
+                closed("closed, in a file that was used before", ofReused, reused),
+                notClosed("not closed, in a file that was used before", ofReused, reused));
+    }
+
+    private static Sample closed(String name, Workload script, FaultyDisk disk) {
+        return new Sample(name, script, disk, contentsOf(disk.copy()), Optional.empty());
+    }
+
+    private static Sample notClosed(String name, Workload script, FaultyDisk closed) {
+        FaultyDisk disk = closed.copy();
+        FileStorage storage = refusingStorage(disk);
+        LogPosition last = open(storage).last();
+        storage.append(run(last.index() + 1, last.term(), "the", "last"));
+        storage.append(run(last.index() + 3, last.term(), "batch"));
+        storage.sync();
+        FaultyDisk crashed = disk.crash(Crash.LOSE_ALL, new Random(0));
+        return new Sample(name, script, crashed, contentsOf(crashed.copy()), Optional.of(contentsOf(closed.copy())));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("samples")
+    @DisplayName("when any byte is flipped")
+    void everyByte(Sample sample) {
+        Counts counts = new Counts();
+        for (String file : sample.disk.list()) {
+            int size = sample.disk.bytes(file).length;
+            for (int position = 0; position < size; position++) {
+                int at = position;
+                check(sample, counts, file + " byte " + at, () -> {
+                    FaultyDisk disk = sample.disk.copy();
+                    byte[] bytes = disk.bytes(file).clone();
+                    bytes[at] ^= (byte) (1 << at % Byte.SIZE);
+                    disk.replace(file, bytes);
+                    return disk;
+                });
+            }
+        }
+        counts.print(sample, "a bit flipped");
+        assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
+        assertThat(counts.repaired).isGreaterThan(500);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("samples")
+    @DisplayName("when any file is truncated at any length")
+    void everyLength(Sample sample) {
+        Counts counts = new Counts();
+        for (String file : sample.disk.list()) {
+            int size = sample.disk.bytes(file).length;
+            for (int length = 0; length < size; length++) {
+                int kept = length;
+                check(sample, counts, file + " cut to " + kept, () -> {
+                    FaultyDisk disk = sample.disk.copy();
+                    disk.replace(file, Arrays.copyOf(disk.bytes(file), kept));
+                    return disk;
+                });
+            }
+        }
+        counts.print(sample, "cut short");
+        assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
+        assertThat(counts.repaired).isGreaterThan(500);
+    }
+
+    private static void check(Sample sample, Counts counts, String what, Supplier<FaultyDisk> corrupt) {
+        counts.corruptions++;
+        Verdict verdict = withoutRepair(sample, corrupt.get(), what);
+        counts.withoutRepair.merge(verdict, 1, Integer::sum);
+        if (verdict == Verdict.REPORTED) {
+            withRepair(sample, counts, corrupt.get(), what);
+        }
+    }
+
+    private static Verdict withoutRepair(Sample sample, FaultyDisk disk, String what) {
+        Contents found;
+        try {
+            found = contentsOf(disk);
+        } catch (StorageException e) {
+            assertThat(e.getMessage()).as(what).contains("the store in memory");
+            return Verdict.REPORTED;
+        }
+        if (found.equals(sample.whole)) {
+            return Verdict.UNCHANGED;
+        }
+        assertThat(sample.isTorn(found)).as("%s: %s", what, found).isTrue();
+        return Verdict.TORN_TAIL;
+    }
+
+    /**
+     * Opens a refused store with repair enabled. It must be refused again or record its loss, and reopen with the same
+     * state.
+     */
+    private static void withRepair(Sample sample, Counts counts, FaultyDisk disk, String what) {
+        FileStorage storage = repairingStorage(disk);
+        StoredState found;
+        try {
+            found = open(storage);
+        } catch (StorageException e) {
+            counts.refused++;
+            return;
+        }
+        StoredState whole = sample.whole.state();
+        assertThat(found.hardState()).as(what).isEqualTo(whole.hardState());
+        assertThat(found.promised().isAtLeastAsUpToDateAs(whole.last()))
+                .as(what)
+                .isTrue();
+        List<LogEntry> left =
+                entries(storage, found.base().index() + 1, found.last().index());
+        boolean isBeginning = sample.script.everBeganWith(found.base(), left)
+                || left.equals(sample.whole
+                        .entries()
+                        .subList(0, Math.min(left.size(), sample.whole.entries().size())));
+        assertThat(left.isEmpty() || isBeginning).as("%s: %s", what, left).isTrue();
+        if (found.promised().equals(found.last())) {
+            counts.lostNothing++;
+        } else {
+            counts.repaired++;
+            counts.unknown += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
+        }
+        FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));
+        assertThat(open(repairingStorage(again))).as("twice, " + what).isEqualTo(found);
+    }
+}

@@ -1,0 +1,152 @@
+package io.balsa.raft.storage.file.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.RecordChanges;
+import io.balsa.raft.RecordSink;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rebuilds a quarantined database on real threads and files. */
+@Tag("long")
+@Timeout(30)
+final class RebuildFromPeersTest {
+
+    private final LocalNetwork network = new LocalNetwork(1);
+    private final Map<Long, RaftNode> nodes = new TreeMap<>();
+    private final Map<Long, Counter> counters = new TreeMap<>();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void close() {
+        nodes.values().forEach(RaftNode::close);
+        network.close();
+    }
+
+    @Test
+    void discardsASnapshotThatHoldsTheBadData() throws Exception {
+        for (long id = 1; id <= 3; id++) {
+            start(builder(id));
+        }
+        long leaderId = nodes.get(1L).awaitLeader().get().id().value();
+        RaftNode leader = nodes.get(leaderId);
+        long id = leaderId % 3 + 1;
+        RaftNode diverged = nodes.get(id);
+        Counter counter = counters.get(id);
+        diverged.read(ReadPolicy.LOCAL, increment(leader, 1), () -> counter.value = 100)
+                .get();
+        diverged.snapshots().trigger().get();
+        increment(leader, 20);
+        assertThatThrownBy(() -> diverged.awaitApplied(Long.MAX_VALUE).get())
+                .hasCauseInstanceOf(StateDivergedException.class);
+        diverged.close();
+
+        RaftNode rebuilt = start(builder(id).rebuildState());
+
+        assertThat(rebuilt.read(ReadPolicy.LOCAL, increment(leader, 20), () -> counter.value)
+                        .get())
+                .isEqualTo(41);
+        assertThat(rebuilt.identity()).isEqualTo(diverged.identity());
+    }
+
+    private RaftNode.Builder builder(long id) {
+        return RaftNode.builder()
+                .cluster("test")
+                .id(id)
+                .member(1, "local:1")
+                .member(2, "local:2")
+                .member(3, "local:3")
+                .stateMachine(counters.computeIfAbsent(id, any -> new Counter()))
+                .storage(FileStorage.open(directory.resolve("node" + id)))
+                .transport(network.transport())
+                .config(RaftConfig.builder()
+                        .electionTimeout(Duration.ofSeconds(3))
+                        .heartbeatInterval(Duration.ofMillis(100))
+                        .transferOnClose(false)
+                        .divergenceInterval(16)
+                        .build());
+    }
+
+    private RaftNode start(RaftNode.Builder builder) {
+        RaftNode node = builder.build();
+        nodes.put(node.identity().node().value(), node);
+        node.start();
+        return node;
+    }
+
+    private static long increment(RaftNode leader, int times) throws Exception {
+        long index = 0;
+        for (int i = 0; i < times; i++) {
+            index = leader.propose(new byte[1]).get().index();
+        }
+        return index;
+    }
+
+    private static final class Counter implements DurableStateMachine {
+
+        private final Map<Long, byte[]> records = new TreeMap<>();
+        private int value;
+        private int committed;
+
+        @Override
+        public void open(RecordSink stored) {
+            records.forEach(stored::accept);
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            return new byte[] {(byte) ++value};
+        }
+
+        @Override
+        public void commit(RecordChanges changes) {
+            records.keySet()
+                    .removeIf(key -> changes.replacesAll() || changes.removals().contains(key));
+            records.putAll(changes.puts());
+            committed = value;
+        }
+
+        @Override
+        public void clear() {
+            value = 0;
+        }
+
+        @Override
+        public Optional<SnapshotWriter> snapshot() {
+            int captured = value;
+            return Optional.of(out -> out.write(captured));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            value = in.read();
+        }
+
+        @Override
+        public void close() {
+            value = committed;
+        }
+    }
+}

@@ -1,0 +1,431 @@
+package io.balsa.raft.storage.file.log;
+
+import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
+import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
+import static io.balsa.raft.storage.file.fixture.Samples.announced;
+import static io.balsa.raft.storage.file.fixture.Samples.contents;
+import static io.balsa.raft.storage.file.fixture.Samples.entries;
+import static io.balsa.raft.storage.file.fixture.Samples.open;
+import static io.balsa.raft.storage.file.fixture.Samples.run;
+import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
+import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
+import static io.balsa.raft.storage.file.fixture.Samples.voted;
+import static io.balsa.raft.storage.file.fixture.Stores.flip;
+import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.secondSegment;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.fixture.FaultyDisk;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.PowerCut;
+import io.balsa.raft.storage.file.fixture.Workload;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@DisplayName("A store that has lost entries to corruption")
+class RepairedStoreTest {
+
+    private static final String FIRST_SEGMENT = FileNames.segment(0);
+    private static final LogPosition LAST = new LogPosition(9, 2);
+
+    /** A cleanly closed store with nine entries in two segments, and a vote in term 2. */
+    private static FaultyDisk store() {
+        FaultyDisk disk = new FaultyDisk();
+        FileStorage storage = repairingStorage(disk);
+        open(storage);
+        storage.writeHardState(voted(1, 1));
+        storage.append(run(1, 1, "a", "b"));
+        storage.sync();
+        storage.append(runOfSize(3, 1, 2000));
+        storage.append(runOfSize(4, 1, 1000));
+        storage.sync();
+        storage.writeHardState(voted(2, 3));
+        storage.append(runOfSize(5, 2, 1500));
+        storage.sync();
+        storage.append(run(6, 2, "f", "g"));
+        storage.append(run(8, 2, "h", "i"));
+        storage.sync();
+        storage.close();
+        return disk;
+    }
+
+    private static long runAt(int... sizes) {
+        long at = SegmentHeader.BYTES;
+        for (int size : sizes) {
+            at += RecordHeader.recordBytes(size);
+        }
+        return at;
+    }
+
+    private static int size(long first, String... payloads) {
+        return run(first, 1, payloads).sizeBytes();
+    }
+
+    private static List<LogEntry> allEntries() {
+        FileStorage storage = repairingStorage(store());
+        open(storage);
+        return entries(storage, LAST.index());
+    }
+
+    private static List<String> setAside(FaultyDisk disk) {
+        return disk.list().stream().filter(FileNames::isSetAside).sorted().toList();
+    }
+
+    @Test
+    @DisplayName("ends before the corruption, and records how far its log reached")
+    void recordsItsFormerEnd() {
+        FaultyDisk disk = store();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        FileStorage storage = repairingStorage(disk);
+
+        StoredState found = open(storage);
+
+        assertThat(found.last()).isEqualTo(new LogPosition(2, 1));
+        assertThat(found.promised()).isEqualTo(LAST);
+        assertThat(found.hardState()).isEqualTo(voted(2, 3));
+        assertThat(entries(storage, 2)).isEqualTo(allEntries().subList(0, 2));
+        Recovery.Mending report = storage.recovery().flatMap(Recovery::repair).orElseThrow();
+        assertThat(report.promised()).isEqualTo(LAST);
+        assertThat(report.damage().orElseThrow()).contains(FIRST_SEGMENT).contains("log index 3");
+        assertThat(report.setAside()).containsExactlyElementsOf(setAside(disk)).hasSize(2);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void isRepairedOrRefusedUnderEitherNameOfTheSetting() {
+        FaultyDisk disk = store();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        FileStorage.Builder builder = FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES);
+
+        FileStorage offByOldName = builder.mendFromPeers(false).build();
+        FileStorage off = builder.repairFromPeers(true).repairFromPeers(false).build();
+        FileStorage onByOldName = builder.mendFromPeers(true).build();
+
+        assertThatThrownBy(() -> open(offByOldName)).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> open(off)).isInstanceOf(CorruptionException.class);
+        assertThat(open(onByOldName).promised()).isEqualTo(LAST);
+    }
+
+    @Test
+    @DisplayName("keeps the corrupt files until the lost entries are back, and then deletes them")
+    void isRepaired() {
+        FaultyDisk disk = store();
+        byte[] before = disk.bytes(FIRST_SEGMENT).clone();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        FileStorage storage = repairingStorage(disk);
+        open(storage);
+        storage.append(runOfSize(3, 1, 2000));
+        storage.sync();
+        storage.close();
+
+        FileStorage again = repairingStorage(disk);
+        StoredState between = open(again);
+        assertThat(between.last()).isEqualTo(new LogPosition(3, 1));
+        assertThat(between.promised()).isEqualTo(LAST);
+        assertThat(setAside(disk)).hasSize(2);
+        before[(int) runAt(size(1, "a", "b")) + 100] ^= 0x10;
+        assertThat(disk.bytes(FIRST_SEGMENT + FileNames.SET_ASIDE)).isEqualTo(before);
+        again.append(runOfSize(4, 1, 1000));
+        again.append(runOfSize(5, 2, 1500));
+        again.append(run(6, 2, "f", "g", "h", "i"));
+        again.sync();
+        again.close();
+
+        FileStorage whole = repairingStorage(disk);
+        StoredState repaired = open(whole);
+        assertThat(repaired.promised()).isEqualTo(LAST).isEqualTo(repaired.last());
+        assertThat(entries(whole, 9)).isEqualTo(allEntries());
+        assertThat(whole.recovery().flatMap(Recovery::repair)).isEmpty();
+        assertThat(disk.list()).noneMatch(FileNames::isSetAside).doesNotContain(FileNames.REPAIR_MARKER);
+    }
+
+    @Test
+    @DisplayName("records an unknown end in its current term if the end of the log is lost")
+    void recordsAnUnknownEnd() {
+        FaultyDisk disk = store();
+        String second = secondSegment(disk);
+        disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) runAt(1600)));
+
+        StoredState found = open(repairingStorage(disk));
+
+        assertThat(found.promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+    }
+
+    @Test
+    @DisplayName("continues in a new segment if the next one is corrupt or missing")
+    void corruptSegmentHeader() {
+        FaultyDisk corrupt = store();
+        FaultyDisk missing = store();
+        String second = secondSegment(corrupt);
+        flip(corrupt, second, 20);
+        missing.remove(second);
+
+        for (FaultyDisk disk : List.of(corrupt, missing)) {
+            FileStorage storage = repairingStorage(disk);
+            StoredState found = open(storage);
+            assertThat(found.last().term()).isEqualTo(1);
+            assertThat(entries(storage, found.last().index()))
+                    .isEqualTo(allEntries().subList(0, (int) found.last().index()));
+            storage.append(runOfSize(found.last().index() + 1, 3, 10));
+            storage.sync();
+            storage.close();
+            assertThat(open(repairingStorage(disk)).last())
+                    .isEqualTo(new LogPosition(found.last().index() + 1, 3));
+        }
+        assertThat(open(repairingStorage(corruptCopy(second))).promised()).isEqualTo(LAST);
+    }
+
+    private static FaultyDisk corruptCopy(String file) {
+        FaultyDisk disk = store();
+        flip(disk, file, 20);
+        return disk;
+    }
+
+    @Test
+    @DisplayName("restarts its log if the first segment header is lost")
+    void restartsItsLog() {
+        FaultyDisk disk = store();
+        flip(disk, FIRST_SEGMENT, 20);
+        FileStorage storage = repairingStorage(disk);
+
+        StoredState found = open(storage);
+
+        assertThat(found.last()).isEqualTo(LogPosition.ZERO);
+        assertThat(found.promised()).isEqualTo(LAST);
+        assertThat(found.hardState()).isEqualTo(voted(2, 3));
+        storage.append(run(1, 1, "a", "b"));
+        storage.sync();
+        storage.close();
+        assertThat(open(repairingStorage(disk)).last()).isEqualTo(new LogPosition(2, 1));
+    }
+
+    /** A store with five entries, whose log is compacted up to a snapshot at entry 4. */
+    private static FaultyDisk compacted() {
+        FaultyDisk disk = new FaultyDisk();
+        FileStorage storage = repairingStorage(disk);
+        open(storage);
+        storage.writeHardState(voted(1, 1));
+        storage.append(runOfSize(1, 1, 2000));
+        storage.append(runOfSize(2, 1, 3000));
+        storage.append(runOfSize(3, 1, 3000));
+        storage.append(runOfSize(4, 1, 3000));
+        storage.append(run(5, 1, "e"));
+        storage.sync();
+        LogPosition covered = new LogPosition(4, 1);
+        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, INITIAL_MEMBERSHIP)) {
+            sink.write(contents(covered, 30));
+            assertThat(sink.commit()).isEqualTo(announced(covered, 30));
+        }
+        storage.compact(4);
+        storage.sync();
+        storage.close();
+        return disk;
+    }
+
+    @Test
+    @DisplayName("restarts its log if the snapshot that it needs is corrupt, and records how far it reached")
+    void corruptSnapshot() {
+        FaultyDisk disk = compacted();
+        flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);
+        FileStorage storage = repairingStorage(disk);
+
+        StoredState found = open(storage);
+
+        assertThat(found.snapshot()).isEmpty();
+        assertThat(found.last()).isEqualTo(LogPosition.ZERO);
+        assertThat(found.promised()).isEqualTo(new LogPosition(5, 1));
+        LogPosition covered = new LogPosition(7, 2);
+        try (SnapshotSink sink = storage.receiveSnapshot(announced(covered, 40))) {
+            sink.write(contents(covered, 40));
+            sink.commit();
+        }
+        storage.installSnapshot(announced(covered, 40));
+        storage.sync();
+        storage.close();
+        StoredState repaired = open(repairingStorage(disk));
+        assertThat(repaired.last()).isEqualTo(covered).isEqualTo(repaired.promised());
+        assertThat(disk.list()).doesNotContain(FileNames.REPAIR_MARKER);
+    }
+
+    @Test
+    @DisplayName("keeps the later position after a second loss")
+    void twoLosses() {
+        FaultyDisk disk = store();
+        flip(disk, secondSegment(disk), runAt() + 100);
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        LogPosition first = open(repairingStorage(disk.copy())).promised();
+        FileStorage storage = repairingStorage(disk);
+        open(storage);
+        storage.append(runOfSize(3, 1, 100));
+        storage.append(runOfSize(4, 1, 100));
+        storage.sync();
+        storage.close();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 70);
+
+        StoredState found = open(repairingStorage(disk));
+
+        assertThat(found.last()).isEqualTo(new LogPosition(2, 1));
+        assertThat(found.promised()).isEqualTo(first).isEqualTo(LAST);
+    }
+
+    @Test
+    @DisplayName("records an unknown end in the current term if the repair marker is corrupt too")
+    void corruptMarker() {
+        FaultyDisk disk = store();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        open(repairingStorage(disk));
+        FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
+        flip(crashed, FileNames.REPAIR_MARKER, 100);
+        FileStorage storage = repairingStorage(crashed);
+        assertThat(open(storage).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+        storage.writeHardState(voted(5, 2));
+        storage.sync();
+        storage.close();
+
+        assertThat(open(repairingStorage(crashed)).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+    }
+
+    @Test
+    @DisplayName("remembers that a repair of unknown extent has ended, and then deletes what it set aside")
+    void finishedRepair() {
+        FaultyDisk disk = store();
+        flip(disk, secondSegment(disk), 20);
+        open(repairingStorage(disk));
+        FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
+        flip(crashed, FileNames.REPAIR_MARKER, 100);
+        FileStorage storage = repairingStorage(crashed);
+        assertThat(open(storage).promised().index()).isEqualTo(Long.MAX_VALUE);
+
+        storage.finishRepair();
+        FaultyDisk restarted = crashed.crash(Crash.LOSE_ALL, new Random(0));
+
+        StoredState found = open(repairingStorage(restarted));
+        assertThat(found.promised()).isEqualTo(found.last());
+        assertThat(restarted.contents().keySet()).noneMatch(FileNames::isSetAside);
+    }
+
+    @Test
+    @DisplayName("is refused if it is the only voter")
+    void soleVoter() {
+        Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
+        FaultyDisk disk = new FaultyDisk();
+        FileStorage storage = repairingStorage(disk);
+        storage.open(IDENTITY, alone);
+        storage.append(run(1, 1, "a"));
+        storage.sync();
+        storage.append(run(2, 1, "b"));
+        storage.sync();
+        storage.close();
+        flip(disk, FIRST_SEGMENT, SegmentHeader.BYTES + 60);
+        FaultyDisk before = disk.copy();
+
+        assertThatThrownBy(() -> repairingStorage(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
+        assertThat(disk.contents()).isEqualTo(before.contents());
+    }
+
+    @Test
+    @DisplayName("is refused if term and vote are lost too")
+    void withoutVote() {
+        FaultyDisk disk = store();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FileNames.HARD_STATE, 100);
+        flip(disk, FileNames.HARD_STATE, HardStateFile.SLOT_DISTANCE + 100L);
+
+        assertThatThrownBy(() -> open(repairingStorage(disk)))
+                .hasMessageContaining("both term and vote slots are corrupt");
+    }
+
+    @Test
+    @DisplayName("refuses a forced membership")
+    void refusesAForcedMembership() {
+        FaultyDisk disk = store();
+        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        open(repairingStorage(disk));
+        FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
+        Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
+
+        assertThatThrownBy(() -> OfflineStore.on(crashed).forceMembership(alone))
+                .hasMessageContaining("choose another survivor");
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(Crash.class)
+    @DisplayName("keeps its former end and its vote if the power is cut at any step of the repair")
+    void everyOperation(Crash mode) {
+        List<FaultyDisk> stores = new ArrayList<>();
+        for (long position : new long[] {20, SegmentHeader.BYTES + 60, runAt(size(1, "a", "b")) + 100}) {
+            FaultyDisk disk = store();
+            flip(disk, FIRST_SEGMENT, position);
+            stores.add(disk);
+        }
+        stores.add(corruptCopy(secondSegment(store())));
+        FaultyDisk missing = store();
+        missing.remove(secondSegment(missing));
+        stores.add(missing);
+        FaultyDisk snapshot = compacted();
+        flip(snapshot, FileNames.snapshot(new LogPosition(4, 1)), 530);
+        stores.add(snapshot);
+
+        int cuts = stores.stream()
+                .mapToInt(corrupt -> cutEverywhere(corrupt, mode))
+                .sum();
+
+        assertThat(cuts).isGreaterThan(100);
+    }
+
+    private static int cutEverywhere(FaultyDisk corrupt, Crash mode) {
+        StoredState expected = open(repairingStorage(corrupt.copy()));
+        for (int operation = 0; ; operation++) {
+            FaultyDisk disk = corrupt.copy().cutPowerAt(operation);
+            Optional<StoredState> done = openOn(disk);
+            FaultyDisk crashed = disk.crash(mode, seededRandom(operation));
+            FileStorage storage = repairingStorage(crashed);
+            StoredState found = open(storage);
+            String what = "cut at operation " + operation + " of " + disk.trace();
+            assertThat(found.promised()).as(what).isEqualTo(expected.promised());
+            assertThat(found.hardState()).as(what).isEqualTo(expected.hardState());
+            assertThat(found.last()).as(what).isEqualTo(expected.last());
+            assertThat(entries(storage, found.base().index() + 1, found.last().index()))
+                    .as(what)
+                    .isEqualTo(allOrNone(found));
+            FaultyDisk twice = crashed.crash(Crash.LOSE_ALL, new Random(0));
+            assertThat(open(repairingStorage(twice))).as("twice, " + what).isEqualTo(found);
+            if (done.isPresent()) {
+                return operation;
+            }
+        }
+    }
+
+    private static List<LogEntry> allOrNone(StoredState found) {
+        return allEntries().subList(0, (int) found.last().index());
+    }
+
+    private static Optional<StoredState> openOn(FaultyDisk disk) {
+        try {
+            return Optional.of(open(repairingStorage(disk)));
+        } catch (PowerCut e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.balsa.raft.storage.file.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.fixture.Counter;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@DisplayName("A running node whose store becomes corrupt")
+class ScrubbedNodeTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path directory;
+
+    private RaftNode node(LocalNetwork network, Counter counter, boolean repairs) {
+        return RaftNode.builder()
+                .cluster("orders")
+                .id(1)
+                .member(1, "local:1")
+                .stateMachine(counter)
+                .storage(FileStorage.builder(new NioDisk(directory))
+                        .segmentBytes(4096)
+                        .repairFromPeers(repairs)
+                        .build())
+                .transport(network.transport())
+                .config(RaftConfig.builder()
+                        .electionTimeout(Duration.ofMillis(50))
+                        .heartbeatInterval(Duration.ofMillis(10))
+                        .snapshots(SnapshotConfig.builder()
+                                .everyEntries(0)
+                                .everyBytes(0)
+                                .trailingEntries(1_000_000)
+                                .build())
+                        .build())
+                .build();
+    }
+
+    private List<Path> segments() {
+        return files(FileNames::isSegment);
+    }
+
+    private List<Path> files(Predicate<String> kind) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> kind.test(file.getFileName().toString()))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Object fileKey(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    }
+
+    private static void flip(Path file, long position) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer one = ByteBuffer.allocate(1);
+            channel.read(one, position);
+            channel.write(one.put(0, (byte) (one.get(0) ^ 0x10)).rewind(), position);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    @DisplayName("finds a corrupt segment, takes a snapshot and compacts past it")
+    void segment() throws IOException {
+        Counter counter = new Counter();
+        try (LocalNetwork network = new LocalNetwork(1);
+                RaftNode node = node(network, counter, false)) {
+            node.start();
+            node.awaitLeader().join();
+            for (int i = 0; i < 100; i++) {
+                node.propose(new byte[500]).join();
+            }
+            assertThat(segments()).hasSizeGreaterThan(5);
+            assertThat(files(FileNames::isSnapshot)).isEmpty();
+            Path corrupt = segments().get(2);
+            flip(corrupt, 700);
+
+            await().atMost(TIMEOUT).until(() -> !segments().contains(corrupt));
+
+            assertThat(files(FileNames::isSnapshot)).hasSize(1);
+            assertThat(node.propose(new byte[1]).join().result())
+                    .asString(UTF_8)
+                    .isEqualTo("101");
+        }
+        Counter restored = new Counter();
+        try (LocalNetwork network = new LocalNetwork(1);
+                RaftNode node = node(network, restored, false)) {
+            node.start();
+            node.awaitLeader().join();
+            node.barrier().join();
+            assertThat(restored.count).hasValue(101);
+        }
+    }
+
+    @Test
+    @DisplayName("finds a corrupt snapshot, and replaces it although nothing was applied since")
+    void snapshot() throws IOException {
+        Counter counter = new Counter();
+        try (LocalNetwork network = new LocalNetwork(1);
+                RaftNode node = node(network, counter, false)) {
+            node.start();
+            node.awaitLeader().join();
+            await().atMost(TIMEOUT).until(() -> node.status().membershipIndex() > 0); // the node's last own entry
+            node.propose(new byte[10]).join();
+            node.snapshots().trigger().join();
+            Path corrupt = files(FileNames::isSnapshot).get(0);
+            Object corruptFile = fileKey(corrupt);
+            flip(corrupt, Files.size(corrupt) - 1);
+
+            await().atMost(TIMEOUT)
+                    .until(() -> !fileKey(corrupt).equals(corruptFile)
+                            && node.health().problems().isEmpty());
+        }
+        Counter restored = new Counter();
+        try (LocalNetwork network = new LocalNetwork(1);
+                RaftNode node = node(network, restored, false)) {
+            node.start();
+            node.awaitLeader().join();
+            node.barrier().join();
+            assertThat(restored.count).hasValue(1);
+            assertThat(node.snapshots().latest()).isPresent();
+        }
+    }
+}

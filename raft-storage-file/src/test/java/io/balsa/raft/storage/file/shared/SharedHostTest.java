@@ -1,0 +1,135 @@
+package io.balsa.raft.storage.file.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.DamagedSnapshotException;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.storage.file.StoreInspection;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.SharedNames;
+import io.balsa.raft.storage.file.fixture.Counter;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A running host on real files. */
+@Tag("long")
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SharedHostTest {
+
+    private static final List<Member> ALONE = List.of(Member.of(1, "local:1"));
+    private static final RaftConfig CONFIG = RaftConfig.builder()
+            .electionTimeout(Duration.ofMillis(200))
+            .heartbeatInterval(Duration.ofMillis(20))
+            .build();
+
+    private final LocalNetwork network = new LocalNetwork(1);
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() {
+        network.close();
+    }
+
+    private RaftHost start() {
+        RaftHost host = RaftHost.builder()
+                .cluster("shop")
+                .id(1)
+                .storage(SharedFileStorage.builder(new NioDisk(directory))
+                        .segmentBytes(4096)
+                        .maxLiveBytes(1 << 20)
+                        .build())
+                .transport(network.transport())
+                .config(CONFIG)
+                .stateMachines(group -> new Counter())
+                .build();
+        host.start();
+        return host;
+    }
+
+    private static String count(RaftNode node) {
+        node.awaitLeader().join();
+        return new String(node.propose(new byte[1000]).join().result(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aSingleGroupsSnapshotContinuesAsAGroup(@TempDir Path old) {
+        try (RaftNode node = RaftNode.builder()
+                .cluster("orders")
+                .id(1)
+                .member(1, "local:1")
+                .stateMachine(new Counter())
+                .storage(FileStorage.open(old))
+                .transport(network.transport())
+                .config(CONFIG)
+                .build()) {
+            node.start();
+            count(node);
+            node.snapshots().trigger().join();
+        }
+
+        try (StoreInspection store = StoreInspection.of(old);
+                SnapshotSource source = store.openSnapshot(store.snapshots().get(0))) {
+            byte[] bytes = new byte[(int) source.info().sizeBytes()];
+            source.read(0, ByteBuffer.wrap(bytes));
+            OfflineStore group = OfflineStore.on(new NioDisk(directory), 7);
+            NodeIdentity host = new NodeIdentity("shop", NodeId.of(1), 5);
+            assertThatThrownBy(() -> group.seed(host, source.info(), new ByteArrayInputStream(bytes, 0, 9)))
+                    .isInstanceOf(DamagedSnapshotException.class);
+            group.seed(host, source.info(), new ByteArrayInputStream(bytes));
+            group.forceMembership(Membership.ofVoters(ALONE));
+        }
+
+        try (RaftHost host = start()) {
+            assertThat(count(host.group(7))).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void aGroupSnapshotsPastCorruptionThatTheScrubberFinds() throws IOException {
+        try (RaftHost host = start()) {
+            RaftNode node = host.create(7, ALONE).join();
+            for (int i = 0; i < 10; i++) {
+                count(node);
+            }
+            try (DiskFile file = new NioDisk(directory).open(SharedNames.segment(1))) {
+                file.writeAll(ByteBuffer.wrap(new byte[] {1}), 500);
+            }
+
+            await().until(() -> Files.exists(directory.resolve("group-7"))
+                    && new NioDisk(directory)
+                            .directory("group-7").list().stream().anyMatch(FileNames::isSnapshot));
+        }
+
+        try (RaftHost host = start()) {
+            assertThat(count(host.group(7))).isEqualTo("11");
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.balsa.raft.storage.file.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.ExportedSnapshot;
+import io.balsa.raft.FileCapture;
+import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.storage.file.StoreInspection;
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.fixture.Samples;
+import io.balsa.raft.transport.LocalNetwork;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(30)
+class FileSetNodeTest {
+
+    private final LocalNetwork network = new LocalNetwork(1);
+    private final List<RaftNode> nodes = new ArrayList<>();
+
+    @TempDir
+    private Path root;
+
+    /** Writes each command to a new file. */
+    private final class Database implements FileSnapshots {
+        private final List<Path> files = new ArrayList<>();
+        private Path directory;
+        private int restores;
+
+        Database() throws IOException {
+            directory = Files.createTempDirectory(root, "db");
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            try {
+                files.add(Files.write(directory.resolve(command.index() + ".sst"), command.data()));
+                return new byte[0];
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public FileCapture capture() {
+            List<SnapshotFile> captured =
+                    files.stream().map(SnapshotFile::immutable).toList();
+            return () -> captured;
+        }
+
+        @Override
+        public void restore(SnapshotFiles snapshot) throws IOException {
+            directory = Files.createTempDirectory(root, "db");
+            snapshot.writeTo(directory, name -> true);
+            files.clear();
+            snapshot.names().forEach(name -> files.add(directory.resolve(name)));
+            restores++;
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(RaftNode::close);
+        network.close();
+    }
+
+    private RaftNode start(int id, Storage storage, StateMachine machine) {
+        SnapshotConfig snapshots = SnapshotConfig.builder()
+                .trailingEntries(0)
+                .chunkBytes(16_384)
+                .bytesPerSecond(1 << 20)
+                .build();
+        RaftNode.Builder builder = RaftNode.builder()
+                .cluster("files")
+                .id(id)
+                .member(1, "local:1")
+                .stateMachine(machine)
+                .storage(storage)
+                .transport(network.transport())
+                .config(RaftConfig.builder().snapshots(snapshots).build());
+        RaftNode node = (id == 1 ? builder : builder.join()).build();
+        nodes.add(node);
+        node.start();
+        return node;
+    }
+
+    private static long writeAndSnapshot(RaftNode leader, int... sizes) throws Exception {
+        leader.awaitLeader().get();
+        long index = 0;
+        for (int size : sizes) {
+            index = leader.propose(
+                            Samples.contents(new LogPosition(size + 1, 1), size).array())
+                    .get()
+                    .index();
+        }
+        return leader.snapshots().covering(index).get().index();
+    }
+
+    /** A new leader records its store id in a membership change of its own, which may still be in progress. */
+    private static void addLearner(RaftNode leader) throws Exception {
+        try {
+            leader.membership().addLearner(2, "local:2").get();
+        } catch (ExecutionException e) {
+            assertThat(e).hasMessageContaining("change in progress");
+            leader.propose(new byte[1]).get();
+            addLearner(leader);
+        }
+    }
+
+    private static void assertRestored(Database copy, Database original) throws IOException {
+        assertThat(copy.restores).isPositive();
+        assertThat(copy.files).hasSameSizeAs(original.files);
+        for (int i = 0; i < copy.files.size(); i++) {
+            assertThat(Files.mismatch(copy.files.get(i), original.files.get(i))).isEqualTo(-1);
+        }
+    }
+
+    private static Path pooled(Path store, Path file) throws IOException {
+        return store.resolve(FileNames.content(SnapshotFile.copied(file).scan(block -> {})));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file,file", "file,memory", "memory,file"})
+    void aNewNodeCatchesUpWhileSnapshotsContinue(String from, String to) throws Exception {
+        Database original = new Database();
+        Database copy = new Database();
+        RaftNode leader =
+                start(1, from.equals("file") ? FileStorage.open(root.resolve("1")) : new MemoryStorage(), original);
+        long first = writeAndSnapshot(leader, 200_000, 0, 10);
+        RaftNode joiner = start(2, to.equals("file") ? FileStorage.open(root.resolve("2")) : new MemoryStorage(), copy);
+
+        addLearner(leader);
+        CompletableFuture<Long> installed = joiner.awaitApplied(first);
+        for (int size = 1; size < 50 && !installed.isDone(); size++) {
+            writeAndSnapshot(leader, size);
+        }
+        joiner.awaitApplied(writeAndSnapshot(leader, 99)).get();
+
+        assertRestored(copy, original);
+    }
+
+    @Test
+    void anExportSeedsAStoreThatLinksItsFilesAndCanBeVerified() throws Exception {
+        Database original = new Database();
+        Database copy = new Database();
+        Path seeded = root.resolve("seeded");
+        RaftNode node = start(1, FileStorage.open(root.resolve("1")), original);
+        long index = writeAndSnapshot(node, 300_000, 300_000, 0, 10);
+        node.snapshots().export(root.resolve("export")).get();
+        node.close();
+
+        try (InputStream in = Files.newInputStream(root.resolve("export"))) {
+            OfflineStore.on(new NioDisk(seeded))
+                    .seed(node.identity(), ExportedSnapshot.read(in).info(), in);
+        }
+        try (RaftNode restored = start(1, FileStorage.open(seeded), copy)) {
+            restored.awaitApplied(index).get();
+        }
+
+        assertRestored(copy, original);
+        Path stored = pooled(seeded, copy.files.get(3));
+        assertThat(Files.isSameFile(stored, copy.files.get(3))).isTrue();
+        assertThat(Files.isSameFile(pooled(root.resolve("1"), stored), original.files.get(3)))
+                .isTrue();
+        assertThat(IdentityFile.read(new NioDisk(seeded)).format()).isEqualTo(2);
+        try (StoreInspection inspection = StoreInspection.of(seeded)) {
+            assertThat(inspection.verify(StoreInspection.Progress.NONE).damagedSnapshots())
+                    .isEmpty();
+            Files.write(stored, new byte[10]);
+            assertThat(inspection.verify(StoreInspection.Progress.NONE).damagedSnapshots())
+                    .extracting(CorruptionException::file)
+                    .containsExactly(stored.getFileName().toString());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aLargeHeldFileIsSkippedInBoundedStepsAndResentIfItsEndIsCorrupt() throws IOException {
+        Path large = root.resolve("large");
+        try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw");
+                FileStorage storage = FileStorage.open(root.resolve("1"))) {
+            file.setLength(FileSetReceiver.MAX_SKIP_BYTES + (1 << 20));
+            Samples.open(storage);
+            SnapshotSink local = storage.beginSnapshot(new LogPosition(1, 1), 0, Samples.INITIAL_MEMBERSHIP);
+            local.writeFiles(List.of(SnapshotFile.immutable(large)), () -> {});
+            ByteBuffer manifest = FileManifest.of(
+                            List.of(SnapshotFile.copied(large).scan(block -> {})))
+                    .encode();
+            SnapshotSink sink = storage.receiveSnapshot(local.commit());
+            file.seek(file.length() - 1);
+            file.write(1);
+
+            sink.write(manifest);
+            assertThat(sink.position()).isEqualTo(manifest.limit() + FileSetReceiver.MAX_SKIP_BYTES);
+            sink.write(ByteBuffer.allocate(100));
+            assertThat(sink.position()).isEqualTo(manifest.limit());
+        }
+    }
+}
