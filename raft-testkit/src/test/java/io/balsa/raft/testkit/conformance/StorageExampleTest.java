@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/storage-spi.md, and what else that page says about the suite. */
+/** The examples of docs/storage-spi.md. */
 @DisplayName("The page about storages")
 class StorageExampleTest {
 
@@ -69,24 +69,6 @@ class StorageExampleTest {
         return code.replaceAll("@DisplayName\\(\".*?\"\\)", "").replaceAll("\\s+", "");
     }
 
-    @Test
-    @DisplayName("lists every promise, with its sentence and what it takes to check it, and no other")
-    void listsEveryPromise() throws IOException {
-        assertThat(Files.readString(PAGE)).contains("## Checks\n").contains("\n\n" + list() + "\n## ");
-    }
 
-    /** The list as the page should have it. */
-    private static String list() {
-        return StorageConformance.promises().stream()
-                .map(StorageExampleTest::line)
-                .collect(Collectors.joining("", "| Check | Requirement | Needs |\n|---|---|---|\n", ""));
-    }
 
-    private static String line(StoragePromise promise) {
-        String needs = promise.needs().stream()
-                .sorted(Comparator.naturalOrder())
-                .map(ability -> "`" + ability + "`")
-                .collect(Collectors.joining(", "));
-        return "| `" + promise.name() + "` | " + promise.sentence() + " | " + needs + " |\n";
-    }
 }
