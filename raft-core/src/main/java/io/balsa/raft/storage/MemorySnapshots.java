@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshots of a {@link MemoryStorage}. Thread-safe. */
@@ -110,7 +109,11 @@ final class MemorySnapshots {
                 requireOpen();
                 byte[] whole = bytes.toByteArray();
                 SnapshotInfo written = new SnapshotInfo(
-                        info.last(), info.membershipIndex(), info.membership(), whole.length, Crc32c.of(ByteBuffer.wrap(whole)));
+                        info.last(),
+                        info.membershipIndex(),
+                        info.membership(),
+                        whole.length,
+                        Crc32c.of(ByteBuffer.wrap(whole)));
                 if (received && !written.equals(info)) {
                     throw corruptTransfer("size or checksum mismatch");
                 }
@@ -146,7 +149,6 @@ final class MemorySnapshots {
             }
         }
     }
-
 
     /** A committed snapshot. A reader's reference keeps it readable after it was dropped. */
     private static final class Snapshot implements SnapshotSource {

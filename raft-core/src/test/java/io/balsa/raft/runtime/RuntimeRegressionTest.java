@@ -27,11 +27,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.storage.SnapshotSink;
-import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
-import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -45,6 +41,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -274,26 +271,14 @@ class RuntimeRegressionTest {
     }
 
     /** Its sync takes longer than anybody waits. */
-    private static final class StuckStorage implements Storage {
+    private static final class StuckStorage extends TracedStorage {
 
-        private final MemoryStorage memory = new MemoryStorage();
         private final CountDownLatch syncing = new CountDownLatch(1);
         private final CountDownLatch released = new CountDownLatch(1);
         private volatile boolean closedDuringSync;
 
-        @Override
-        public StoredState open(NodeIdentity identity, Membership founding) {
-            return memory.open(identity, founding);
-        }
-
-        @Override
-        public void writeHardState(HardState hardState) {
-            memory.writeHardState(hardState);
-        }
-
-        @Override
-        public void append(EntryRun run) {
-            memory.append(run);
+        StuckStorage() {
+            super(new CopyOnWriteArrayList<>());
         }
 
         @Override
@@ -308,36 +293,6 @@ class RuntimeRegressionTest {
                     // a disk does not care
                 }
             }
-        }
-
-        @Override
-        public List<EntryRun> read(long from, long to, int maxBytes) {
-            return memory.read(from, to, maxBytes);
-        }
-
-        @Override
-        public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
-            return memory.beginSnapshot(last, membershipIndex, membership);
-        }
-
-        @Override
-        public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-            return memory.receiveSnapshot(announced);
-        }
-
-        @Override
-        public Optional<SnapshotSource> openSnapshot(LogPosition last) {
-            return memory.openSnapshot(last);
-        }
-
-        @Override
-        public void installSnapshot(SnapshotInfo snapshot) {
-            memory.installSnapshot(snapshot);
-        }
-
-        @Override
-        public void compact(long index) {
-            memory.compact(index);
         }
 
         @Override

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Writes down what is asked of it, and fails when it is told to. */
-public final class TracedStorage implements Storage {
+public class TracedStorage implements Storage {
 
     private final Storage storage;
     private final List<String> trace;

@@ -6,10 +6,8 @@ import io.balsa.raft.storage.file.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.DynamicTest;
@@ -68,7 +66,4 @@ class StorageExampleTest {
     private static String words(String code) {
         return code.replaceAll("@DisplayName\\(\".*?\"\\)", "").replaceAll("\\s+", "");
     }
-
-
-
 }

@@ -15,13 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** A storage that does what another does, save for the mistake that a subclass makes. */
-class Wrapped implements Storage {
+/** Forwards to another storage. A subclass overrides the calls that it changes. */
+public class Wrapped implements Storage {
 
-    final Storage inner;
+    protected Storage inner;
     private boolean isClosed;
 
-    Wrapped(Storage inner) {
+    protected Wrapped(Storage inner) {
         this.inner = inner;
     }
 

@@ -4,12 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
-import io.balsa.raft.storage.HardState;
-import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Scrub;
-import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.storage.SnapshotSink;
-import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.Disk;
@@ -20,10 +15,10 @@ import io.balsa.raft.testkit.conformance.StorageConformance;
 import io.balsa.raft.testkit.conformance.StoragePromise;
 import io.balsa.raft.testkit.conformance.StorageUnderTest;
 import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
+import io.balsa.raft.testkit.conformance.Wrapped;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -65,13 +60,13 @@ class SharedConformanceTest {
                 .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(storage)));
     }
 
-    private static final class BusyHost implements Storage {
+    private static final class BusyHost extends Wrapped {
 
         private final SharedFileStorage host;
-        private Storage group;
         private Storage other;
 
         BusyHost(Disk disk) {
+            super(null); // the group exists once the host is open
             host = SharedFileStorage.builder(disk)
                     .segmentBytes(disk instanceof NioDisk ? 65_536 : 4096)
                     .build();
@@ -81,8 +76,8 @@ class SharedConformanceTest {
         public StoredState open(NodeIdentity identity, Membership founding) {
             host.open(identity);
             try {
-                group = host.group(7);
-                StoredState state = group.open(identity, founding);
+                inner = host.group(7);
+                StoredState state = inner.open(identity, founding);
                 other = host.group(8);
                 other.open(identity, founding);
                 return state;
@@ -96,18 +91,13 @@ class SharedConformanceTest {
         public void append(EntryRun run) {
             host.collect();
             other.append(EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[900])));
-            group.append(run);
-        }
-
-        @Override
-        public void writeHardState(HardState hardState) {
-            group.writeHardState(hardState);
+            inner.append(run);
         }
 
         @Override
         public boolean hasRoom() {
             host.collect();
-            return group.hasRoom();
+            return inner.hasRoom();
         }
 
         @Override
@@ -116,43 +106,8 @@ class SharedConformanceTest {
         }
 
         @Override
-        public void sync() {
-            group.sync();
-        }
-
-        @Override
-        public List<EntryRun> read(long from, long to, int maxBytes) {
-            return group.read(from, to, maxBytes);
-        }
-
-        @Override
-        public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
-            return group.beginSnapshot(last, membershipIndex, membership);
-        }
-
-        @Override
-        public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-            return group.receiveSnapshot(announced);
-        }
-
-        @Override
-        public Optional<SnapshotSource> openSnapshot(LogPosition last) {
-            return group.openSnapshot(last);
-        }
-
-        @Override
-        public void installSnapshot(SnapshotInfo snapshot) {
-            group.installSnapshot(snapshot);
-        }
-
-        @Override
-        public void compact(long index) {
-            group.compact(index);
-        }
-
-        @Override
         public Scrub scrub() {
-            return new Scrub(host.scrub(), group.scrub().damage());
+            return new Scrub(host.scrub(), inner.scrub().damage());
         }
 
         @Override
