@@ -312,7 +312,7 @@ public final class FileStorage implements Storage {
         T on(Snapshots snapshots) throws IOException;
     }
 
-    /** A snapshot failure leaves the storage usable. */
+    /** Runs a snapshot operation. Unlike a failed log write, its failure leaves the storage usable. */
     private <T> T onSnapshots(String what, SnapshotCall<T> call) {
         OpenStore opened = requireOpen();
         try {

@@ -202,7 +202,7 @@ public final class OfflineStore {
         NodeIdentity identity = found.identity();
         try (storage) {
             StoredState state = storage.open(identity, found.initialMembership());
-            requireWhole(state);
+            requireNoLostEntries(state);
             return new ForcedMembership(
                     identity, membershipOf(state), survivors, appendForced(storage, state, survivors));
         }
@@ -227,8 +227,8 @@ public final class OfflineStore {
         return new Membership(members, survivors.voters(), survivors.outgoingVoters(), survivors.learners()).encode();
     }
 
-    /** A store under repair may lack entries that another survivor has. */
-    private void requireWhole(StoredState state) {
+    /** Refuses a store under repair, which may lack entries that another survivor has. */
+    private void requireNoLostEntries(StoredState state) {
         if (!state.promised().equals(state.last())) {
             throw new StorageException("the store in " + disk + " ends at " + state.last()
                     + " because corruption destroyed later entries, possibly up to " + state.promised()

@@ -263,7 +263,7 @@ public final class StoreInspection implements AutoCloseable {
         });
     }
 
-    /** A running node may have compacted and reused a segment meanwhile, which is not corruption. */
+    /** Reads entries. A segment that a running node has compacted and reused meanwhile does not count as corrupt. */
     private List<EntryRun> read(LogReader reader, List<RunIndex.Range> ranges) throws IOException {
         try {
             return reader.read(ranges);

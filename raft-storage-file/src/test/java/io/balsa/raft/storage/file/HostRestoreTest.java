@@ -1,9 +1,12 @@
 package io.balsa.raft.storage.file;
 
-import static io.balsa.raft.storage.file.Samples.IDENTITY;
+import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.storage.file.directory.FileNames;
+import io.balsa.raft.storage.file.fixture.FaultyDisk;
+import io.balsa.raft.storage.file.fixture.Samples;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -12,8 +15,8 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.storage.file.FaultyDisk.Crash;
-import io.balsa.raft.storage.file.FaultyDisk.PowerCut;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
+import io.balsa.raft.storage.file.fixture.FaultyDisk.PowerCut;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -111,14 +114,14 @@ class HostRestoreTest {
                 restore(disk);
                 break;
             } catch (PowerCut e) {
-                FaultyDisk crashed = disk.crash(mode, Samples.chance(operation));
+                FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation));
                 if (crashed.list().contains(FileNames.IDENTITY)) {
                     assertRestored(crashed.copy());
                     whole++;
                 }
                 partial += crashed.list().contains(FileNames.RESTORING) ? 1 : 0;
                 restore(crashed);
-                assertRestored(crashed.crash(Crash.LOSE_ALL, Samples.chance(0)));
+                assertRestored(crashed.crash(Crash.LOSE_ALL, Samples.seededRandom(0)));
             }
         }
 

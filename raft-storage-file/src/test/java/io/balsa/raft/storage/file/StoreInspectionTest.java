@@ -135,11 +135,11 @@ class StoreInspectionTest {
         StoreReport report = verify(disk);
 
         assertThat(report.isSound()).isFalse();
-        CorruptionException damage = report.refusals().get(0);
-        assertThat(damage.file()).isEqualTo(FIRST_SEGMENT);
-        assertThat(damage.offset()).isEqualTo(second);
-        assertThat(damage.index()).isEqualTo(3);
-        assertThat(damage).hasMessageContaining("add it again under a new id");
+        CorruptionException corruption = report.refusals().get(0);
+        assertThat(corruption.file()).isEqualTo(FIRST_SEGMENT);
+        assertThat(corruption.offset()).isEqualTo(second);
+        assertThat(corruption.index()).isEqualTo(3);
+        assertThat(corruption).hasMessageContaining("add it again under a new id");
         assertThat(entries(disk, 1, 100)).extracting(LogEntry::index).containsExactly(1L, 2L);
     }
 
@@ -213,7 +213,7 @@ class StoreInspectionTest {
 
         assertThat(report.refusals())
                 .singleElement()
-                .satisfies(damage -> assertThat(damage).hasMessageContaining("no intact snapshot covers that entry"));
+                .satisfies(corruption -> assertThat(corruption).hasMessageContaining("no intact snapshot covers that entry"));
         assertThat(report.damagedSnapshots()).hasSize(1);
         assertThat(report.snapshots())
                 .singleElement()

@@ -12,7 +12,7 @@ public final class HeaderChecksum {
         salt = ByteBuffer.allocate(Long.BYTES).putLong(storeId).array();
     }
 
-    /** Consumes the remaining bytes. */
+    /** Computes the checksum of the remaining bytes, and consumes them. */
     public int of(ByteBuffer bytes) {
         crc.reset();
         crc.update(salt);

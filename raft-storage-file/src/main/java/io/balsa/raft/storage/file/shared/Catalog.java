@@ -121,7 +121,7 @@ public final class Catalog implements Closeable {
         return imageBytes + bytes <= files.capacity();
     }
 
-    /** Returns once this version is durable in both copies. */
+    /** Blocks until this version is durable in both copies. */
     void commit(long version) {
         if (version > durableVersion) {
             write(() -> {

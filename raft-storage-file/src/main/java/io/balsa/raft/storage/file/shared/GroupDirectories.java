@@ -41,7 +41,7 @@ final class GroupDirectories {
         return exists(group) ? of(group).list() : List.of();
     }
 
-    /** Syncs the shared directory, so the caller must treat a failure like one of the log. */
+    /** Creates the group's directory. This syncs the shared one, so a failure must count as a failure of the log. */
     void create(int group) throws IOException {
         if (!exists(group)) {
             try {

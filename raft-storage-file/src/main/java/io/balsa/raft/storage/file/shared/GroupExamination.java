@@ -43,7 +43,7 @@ public final class GroupExamination {
         }
     }
 
-    /** A running host's writes can look like corruption. */
+    /** Throws an I/O error if a host is running, because its writes can look like corruption. */
     private void requireStopped() throws IOException {
         if (disk.isInUse()) {
             throw new IOException("it changed during the read");

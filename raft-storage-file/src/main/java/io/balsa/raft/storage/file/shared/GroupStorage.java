@@ -134,7 +134,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         return store.writer.hasRoom();
     }
 
-    /** The host checks the files, once for all groups. */
+    /** Checks only that the group is open. The host checks the files, once for all groups. */
     @Override
     public void checkIntact() {
         requireOpen();

@@ -129,7 +129,7 @@ public final class SharedStore implements Closeable {
         }
     }
 
-    /** A failure that leaves the store usable. */
+    /** The exception for a failure that leaves the store usable. */
     public StorageException failure(String action, IOException cause) {
         return new StorageException(
                 "cannot " + action + " in " + parts.disk() + ": " + IoErrors.reasonOf(cause), cause);
@@ -179,7 +179,7 @@ public final class SharedStore implements Closeable {
                 .toList();
     }
 
-    /** Records the end of the log in the catalog, which makes all later corruption detectable. */
+    /** Closes the store. Recording the end of the log in the catalog makes all later corruption detectable. */
     @Override
     public void close() throws IOException {
         try (lock;

@@ -40,7 +40,7 @@ public final class WalCollector {
         catalogCorrupt.set(true);
     }
 
-    /** Returns whether another step is due. */
+    /** Does a bounded amount of collection, and returns whether more is due. */
     public boolean step() {
         store.writer.allowProbe();
         if (catalogCorrupt.getAndSet(false)) {

@@ -205,7 +205,7 @@ final class WalReplay {
                 .after(group.base());
     }
 
-    /** Corruption that may have hit any group. */
+    /** Corruption whose group is unknown, so that every group may have lost entries. */
     Optional<CorruptionException> unattributed() {
         return unattributed;
     }

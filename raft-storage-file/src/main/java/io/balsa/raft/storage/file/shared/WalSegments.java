@@ -44,7 +44,7 @@ final class WalSegments implements Closeable {
         sealed.put(segment.number, segment);
     }
 
-    /** Oldest first. */
+    /** The finished segments, oldest first. */
     List<Sealed> sealed() {
         return List.copyOf(sealed.values());
     }

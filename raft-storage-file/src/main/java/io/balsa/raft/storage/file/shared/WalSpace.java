@@ -117,7 +117,7 @@ final class WalSpace {
         return true;
     }
 
-    /** Makes an empty segment durable. A reused file's old records name other offsets, so they are invalid. */
+    /** Durably creates a segment. A reused file's stale records are invalid, because they carry other offsets. */
     void createSegment(int number) throws IOException {
         String name = SharedNames.segment(number);
         if (hasSpare) {

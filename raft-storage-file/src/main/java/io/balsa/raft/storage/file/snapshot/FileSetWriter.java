@@ -36,7 +36,7 @@ final class FileSetWriter {
         this.progress = progress;
     }
 
-    /** On return the files and their names are durable. */
+    /** Adds the files and returns their manifest. The files and their names are then durable. */
     FileManifest write(List<SnapshotFile> files) throws IOException {
         pool.prepare();
         pool.collect(disk.list(), 0);

@@ -72,7 +72,7 @@ class RecoveryCrashTest {
             String what = mode + " at operation " + operation;
             cutRecoveryEverywhere(workload, disk.crash(mode, seededRandom(operation)), mode, what);
         }
-        assertThat(crashes - before).as("operations of the story").isGreaterThan(80);
+        assertThat(crashes - before).as("operations of the script").isGreaterThan(80);
         assertThat(cutsOfRecoveries - cutsBefore).as("cuts of recoveries").isGreaterThan(200 * Crash.values().length);
     }
 
@@ -146,7 +146,7 @@ class RecoveryCrashTest {
                 .as(() -> what + ": found " + found + " of " + workload)
                 .isTrue();
         assertThat(contentsOf(disk.crash(Crash.LOSE_ALL, new Random(0))))
-                .as("%s, found once more", what)
+                .as("%s, after a second recovery", what)
                 .isEqualTo(found);
         return found;
     }

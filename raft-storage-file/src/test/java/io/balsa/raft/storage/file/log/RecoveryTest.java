@@ -203,7 +203,7 @@ class RecoveryTest {
         assertThat(seen)
                 .containsOnlyKeys(
                         "all",
-                        "founded",
+                        "created",
                         "closed",
                         "slot lost",
                         "runs cut",
@@ -231,7 +231,7 @@ class RecoveryTest {
     private static void note(Map<String, Integer> seen, Recovery recovery) {
         count(seen, "all", true);
         assertThat(recovery.created()).isEqualTo(recovery.founded());
-        count(seen, "founded", recovery.founded());
+        count(seen, "created", recovery.founded());
         count(seen, "closed", recovery.closed());
         count(seen, "slot lost", recovery.slotLost());
         count(seen, "runs cut", recovery.cutRuns() > 0);
@@ -240,7 +240,7 @@ class RecoveryTest {
         count(seen, "segments deleted", recovery.deletedSegments() > 0);
         count(seen, "files deleted", recovery.deletedFiles() > 0);
         count(seen, "snapshot found", recovery.snapshots().newest().isPresent());
-        count(seen, "snapshot damaged", !recovery.snapshots().damaged().isEmpty());
+        count(seen, "snapshot corrupt", !recovery.snapshots().damaged().isEmpty());
         count(seen, "snapshots deleted", recovery.snapshots().deleted() > 0);
         count(seen, "log restarted", recovery.snapshots().logRestarted());
         count(seen, "part kept", recovery.snapshots().part().isPresent());
