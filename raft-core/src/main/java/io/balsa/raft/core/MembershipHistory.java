@@ -24,13 +24,13 @@ final class MembershipHistory {
     private final List<NodeId> former = new ArrayList<>(); // members that compacted rows had, oldest first
 
     MembershipHistory(StoredState stored) {
-        rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.founding())));
+        rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.initialMembership())));
         for (LogEntry entry : stored.memberships()) {
             if (entry.index() > rows.get(0).index) {
                 rows.add(new Row(entry.index(), Membership.decode(entry.data())));
             }
         }
-        rememberFormer(stored.founding(), rows.get(0).membership);
+        rememberFormer(stored.initialMembership(), rows.get(0).membership);
     }
 
     private static Row rowOf(SnapshotInfo snapshot) {

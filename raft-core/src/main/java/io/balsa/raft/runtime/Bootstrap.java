@@ -29,7 +29,7 @@ final class Bootstrap {
         if (!stored.memberships().isEmpty() || stored.snapshot().isPresent()) {
             return stored;
         }
-        Membership founding = stored.founding();
+        Membership founding = stored.initialMembership();
         boolean joins = !founding.contains(parts.self()) && !parts.founding().contains(parts.self());
         if (!joins && !hasSameRoles(founding, parts.founding())) {
             throw new StorageException("the cluster was bootstrapped with the members " + named(founding)

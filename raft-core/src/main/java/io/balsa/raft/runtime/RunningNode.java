@@ -313,8 +313,8 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     private ApplyAgent applyAgent(StoredState state) {
-        AppliedPosition position =
-                new AppliedPosition(state.founding(), state.founding().contains(parts.self()));
+        AppliedPosition position = new AppliedPosition(
+                state.initialMembership(), state.initialMembership().contains(parts.self()));
         return new ApplyAgent(
                 new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine),
                 new CommittedEntries(budgets.committed()),

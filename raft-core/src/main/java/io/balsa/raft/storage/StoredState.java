@@ -9,7 +9,7 @@ import java.util.Optional;
  * The state that {@link Storage#open} recovered, without the entries themselves.
  *
  * @param identity the owner, with the store id assigned at creation
- * @param founding the released name of {@link #initialMembership}, which new code should use
+ * @param founding see {@link #initialMembership}
  * @param hardState term and vote
  * @param base the position before the first entry: {@link LogPosition#ZERO} unless a snapshot replaced a prefix
  * @param last the position of the last entry; {@code base} if there is none
@@ -78,5 +78,16 @@ public record StoredState(
     public static StoredState empty(NodeIdentity identity, Membership founding) {
         return new StoredState(
                 identity, founding, HardState.INITIAL, LogPosition.ZERO, LogPosition.ZERO, List.of(), List.of());
+    }
+
+    /**
+     * The former name of {@link #initialMembership}.
+     *
+     * @deprecated use {@link #initialMembership}
+     */
+    @Deprecated
+    @Override
+    public Membership founding() {
+        return founding;
     }
 }

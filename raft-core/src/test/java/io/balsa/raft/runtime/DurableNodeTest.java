@@ -216,7 +216,7 @@ final class DurableNodeTest {
                     return result instanceof StoredState s
                             ? new StoredState(
                                     s.identity(),
-                                    s.founding(),
+                                    s.initialMembership(),
                                     s.hardState(),
                                     s.base(),
                                     s.last(),

@@ -39,6 +39,7 @@ class MemoryStorageTest {
 
     @Test
     @DisplayName("reports the initial membership under both names")
+    @SuppressWarnings("deprecation")
     void keepsInitialMembership() {
         memory.close();
 

@@ -99,7 +99,7 @@ class DiskFailureTest {
 
         StorageStory.open(storage);
         assertThat(storage.recovery())
-                .hasValueSatisfying(recovery -> assertThat(recovery.founded()).isTrue());
+                .hasValueSatisfying(recovery -> assertThat(recovery.created()).isTrue());
     }
 
     @Test

@@ -50,7 +50,7 @@ public final class Peers {
         this.transport = transport;
         this.given = given;
         this.overrides = overrides;
-        membership = stored.snapshot().map(SnapshotInfo::membership).orElse(stored.founding());
+        membership = stored.snapshot().map(SnapshotInfo::membership).orElse(stored.initialMembership());
         own = membership.member(self);
         long snapshotIndex =
                 stored.snapshot().map(SnapshotInfo::membershipIndex).orElse(0L);

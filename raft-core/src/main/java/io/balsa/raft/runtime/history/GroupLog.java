@@ -43,8 +43,9 @@ public final class GroupLog {
     /** Recovers the state from a resuming database, or else the newest snapshot, and the entries after it. */
     public GroupLog(Storage storage, StoredState stored, Optional<SavedState> resumed) {
         this.storage = storage;
-        soleInitialVoter =
-                stored.founding().voters().equals(Set.of(stored.identity().node()));
+        soleInitialVoter = stored.initialMembership()
+                .voters()
+                .equals(Set.of(stored.identity().node()));
         LogPosition last = LogPosition.ZERO;
         if (resumed.isPresent()) {
             last = resumed.get().last();

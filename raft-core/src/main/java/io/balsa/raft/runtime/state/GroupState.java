@@ -61,7 +61,7 @@ public record GroupState(
         }
         int application = Math.max(supported.minApplication(), lowest.application());
         int common = Math.max(lowest.library(), application > 1 ? STRICT_LEVEL : 1);
-        int library = stored.founding().members().size() == 1 ? supported.maxLibrary() : common;
+        int library = stored.initialMembership().members().size() == 1 ? supported.maxLibrary() : common;
         Levels levels = new Levels(library, application);
         History history = new History(stored.identity().storeId() | 1, false, List.of());
         return new GroupState(levels, history, true, Collections.emptySortedMap()).encode();

@@ -124,4 +124,26 @@ public record Recovery(
     public long rewrittenBytes() {
         return tail.rewrittenBytes;
     }
+
+    /**
+     * The former name of {@link #created}.
+     *
+     * @deprecated use {@link #created}
+     */
+    @Deprecated
+    @Override
+    public boolean founded() {
+        return founded;
+    }
+
+    /**
+     * The former name of {@link #repair}.
+     *
+     * @deprecated use {@link #repair}
+     */
+    @Deprecated
+    @Override
+    public Optional<Mending> mending() {
+        return mending;
+    }
 }

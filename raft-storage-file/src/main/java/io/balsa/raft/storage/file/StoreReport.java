@@ -128,4 +128,15 @@ public record StoreReport(
                         .map(SnapshotInfo::membership))
                 .orElse(founding);
     }
+
+    /**
+     * The former name of {@link #initialMembership}.
+     *
+     * @deprecated use {@link #initialMembership}
+     */
+    @Deprecated
+    @Override
+    public Membership founding() {
+        return founding;
+    }
 }

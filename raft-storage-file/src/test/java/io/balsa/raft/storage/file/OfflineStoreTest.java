@@ -65,7 +65,7 @@ class OfflineStoreTest {
         StoredState state = open(storage);
 
         assertThat(state.identity()).isEqualTo(IDENTITY);
-        assertThat(state.founding()).isEqualTo(INITIAL_MEMBERSHIP);
+        assertThat(state.initialMembership()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(state.hardState()).isEqualTo(new HardState(4, Optional.empty()));
         assertThat(state.base()).isEqualTo(LAST);
         assertThat(state.last()).isEqualTo(LAST);

@@ -213,7 +213,8 @@ class StoreInspectionTest {
 
         assertThat(report.refusals())
                 .singleElement()
-                .satisfies(corruption -> assertThat(corruption).hasMessageContaining("no intact snapshot covers that entry"));
+                .satisfies(corruption ->
+                        assertThat(corruption).hasMessageContaining("no intact snapshot covers that entry"));
         assertThat(report.damagedSnapshots()).hasSize(1);
         assertThat(report.snapshots())
                 .singleElement()
@@ -277,7 +278,8 @@ class StoreInspectionTest {
         try (StoreInspection store = StoreInspection.on(closedStore())) {
             StoreReport report = store.overview(StoreInspection.Progress.NONE);
 
-            assertThat(List.of(store.initialMembership(), store.founding(), report.initialMembership()))
+            assertThat(List.of(
+                            store.initialMembership(), store.founding(), report.initialMembership(), report.founding()))
                     .containsOnly(INITIAL_MEMBERSHIP);
         }
     }

@@ -75,7 +75,7 @@ final class OpeningPromises {
         try (Storage later = bench.store().storage()) {
             StoredState state = later.open(SELF, LATER);
 
-            Expect.equal(state.founding(), FOUNDING, "the initial membership");
+            Expect.equal(state.initialMembership(), FOUNDING, "the initial membership");
         }
     }
 

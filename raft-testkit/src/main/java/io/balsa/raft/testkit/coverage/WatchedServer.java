@@ -69,7 +69,7 @@ final class WatchedServer {
         log.beginAfter(found.base().index());
         memberships.beginWith(found.snapshot()
                 .map(MembershipRows.Row::of)
-                .orElseGet(() -> new MembershipRows.Row(0, found.founding())));
+                .orElseGet(() -> new MembershipRows.Row(0, found.initialMembership())));
         runs.forEach(this::append);
     }
 

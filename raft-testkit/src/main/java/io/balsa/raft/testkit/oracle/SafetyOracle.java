@@ -146,7 +146,7 @@ public final class SafetyOracle {
         ServerView view = view(id);
         StoreView before = view.store();
         boolean hadLived = view.hasLived;
-        view.founding = found.founding();
+        view.founding = found.initialMembership();
         new StartRules(view, canon, known, found, entries).start();
         view.acknowledged.onStart();
         adopt(view);

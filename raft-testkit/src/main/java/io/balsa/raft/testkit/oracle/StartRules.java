@@ -39,7 +39,7 @@ final class StartRules {
         storeId = stored.identity().storeId();
         promised = stored.promised();
         requireCommitted();
-        MembershipRows.Row founding = new MembershipRows.Row(0, stored.founding());
+        MembershipRows.Row founding = new MembershipRows.Row(0, stored.initialMembership());
         found = new LogMirror(canon, founding);
         found.beginAfter(base.index(), snapshot.map(MembershipRows.Row::of).orElse(founding));
         for (EntryRun run : runs) {

@@ -23,7 +23,7 @@ final class Mends {
 
     /** It has looked at its disk, and goes on with what it found. */
     void onRecovered(NodeId server, Recovery recovery) {
-        boolean cut = recovery.mending().flatMap(Recovery.Mending::damage).isPresent();
+        boolean cut = recovery.repair().flatMap(Recovery.Mending::damage).isPresent();
         boolean damaged = cut || !recovery.snapshots().damaged().isEmpty();
         coverage.count(Counter.BIT_ROT_DETECTED, damaged ? 1 : 0);
         coverage.count(Counter.CRC_FAILURES_REFUSED, cut ? 1 : 0);
@@ -31,7 +31,7 @@ final class Mends {
             waiting.remove(server);
         } else if (cut) {
             LogPosition covered = recovery.snapshots().newest().orElse(LogPosition.ZERO);
-            boolean anew = recovery.mending().orElseThrow().last().equals(covered);
+            boolean anew = recovery.repair().orElseThrow().last().equals(covered);
             waiting.put(server, anew ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
         } else {
             coverage.count(Counter.MENDING_INTERRUPTED);

@@ -68,7 +68,7 @@ final class Roster {
         Log log = log(id);
         log.memberships.clear();
         log.unsynced.clear();
-        log.memberships.put(0L, stored.founding());
+        log.memberships.put(0L, stored.initialMembership());
         stored.snapshot().ifPresent(snapshot -> log.memberships.put(snapshot.membershipIndex(), snapshot.membership()));
         for (LogEntry entry : stored.memberships()) {
             log.memberships.put(entry.index(), Membership.decode(entry.data()));

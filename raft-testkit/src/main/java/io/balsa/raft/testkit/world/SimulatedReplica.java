@@ -368,7 +368,7 @@ final class SimulatedReplica implements Probe {
                 host.onOpened(group, found.identity().storeId());
                 running = true;
                 peersOnlyInLog = isAloneIn(
-                                found.snapshot().map(SnapshotInfo::membership).orElse(found.founding()))
+                                found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()))
                         || found.memberships().stream().anyMatch(entry -> isAloneIn(Membership.decode(entry.data())));
                 if (oracle.isMending(id)) {
                     cluster.coverage.count(HostCounter.REPAIRS);

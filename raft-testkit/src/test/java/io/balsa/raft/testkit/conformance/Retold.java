@@ -18,7 +18,7 @@ final class Retold {
     static StoredState identity(StoredState s, NodeIdentity identity) {
         return new StoredState(
                 identity,
-                s.founding(),
+                s.initialMembership(),
                 s.hardState(),
                 s.base(),
                 s.last(),
@@ -42,7 +42,7 @@ final class Retold {
     static StoredState hardState(StoredState s, HardState hardState) {
         return new StoredState(
                 s.identity(),
-                s.founding(),
+                s.initialMembership(),
                 hardState,
                 s.base(),
                 s.last(),
@@ -54,7 +54,7 @@ final class Retold {
     static StoredState base(StoredState s, LogPosition base) {
         return new StoredState(
                 s.identity(),
-                s.founding(),
+                s.initialMembership(),
                 s.hardState(),
                 base,
                 s.last(),
@@ -66,7 +66,7 @@ final class Retold {
     static StoredState last(StoredState s, LogPosition last) {
         return new StoredState(
                 s.identity(),
-                s.founding(),
+                s.initialMembership(),
                 s.hardState(),
                 s.base(),
                 last,
@@ -77,13 +77,20 @@ final class Retold {
 
     static StoredState termStarts(StoredState s, List<LogPosition> starts) {
         return new StoredState(
-                s.identity(), s.founding(), s.hardState(), s.base(), s.last(), starts, s.memberships(), s.snapshot());
+                s.identity(),
+                s.initialMembership(),
+                s.hardState(),
+                s.base(),
+                s.last(),
+                starts,
+                s.memberships(),
+                s.snapshot());
     }
 
     static StoredState memberships(StoredState s, List<LogEntry> memberships) {
         return new StoredState(
                 s.identity(),
-                s.founding(),
+                s.initialMembership(),
                 s.hardState(),
                 s.base(),
                 s.last(),
@@ -95,7 +102,7 @@ final class Retold {
     static StoredState snapshot(StoredState s, Optional<SnapshotInfo> snapshot) {
         return new StoredState(
                 s.identity(),
-                s.founding(),
+                s.initialMembership(),
                 s.hardState(),
                 s.base(),
                 s.last(),
@@ -107,7 +114,7 @@ final class Retold {
     static StoredState promised(StoredState s, LogPosition promised) {
         return new StoredState(
                 s.identity(),
-                s.founding(),
+                s.initialMembership(),
                 s.hardState(),
                 s.base(),
                 s.last(),

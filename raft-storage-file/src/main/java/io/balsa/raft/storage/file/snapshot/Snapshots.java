@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** The snapshots of an open store or group. Thread-safe, but the sinks that it returns are not. */
 public final class Snapshots implements Closeable {
 
-    
     public static final Comparator<LogPosition> OLDEST_FIRST =
             Comparator.comparingLong(LogPosition::index).thenComparingLong(LogPosition::term);
 

@@ -228,10 +228,12 @@ class RecoveryTest {
         }
     }
 
+    @SuppressWarnings("deprecation") // checks the former names too
     private static void note(Map<String, Integer> seen, Recovery recovery) {
         count(seen, "all", true);
-        assertThat(recovery.created()).isEqualTo(recovery.founded());
-        count(seen, "created", recovery.founded());
+        assertThat(recovery.founded()).isEqualTo(recovery.created());
+        assertThat(recovery.mending()).isEqualTo(recovery.repair());
+        count(seen, "created", recovery.created());
         count(seen, "closed", recovery.closed());
         count(seen, "slot lost", recovery.slotLost());
         count(seen, "runs cut", recovery.cutRuns() > 0);
