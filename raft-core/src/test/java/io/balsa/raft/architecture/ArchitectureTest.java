@@ -152,6 +152,19 @@ final class ArchitectureTest {
                         "outbound", Set.of("wire", "support", "tls", "LinkStatus")));
     }
 
+    /** The internal packages use the exported SPI and value types, but none of the entry points. */
+    @Test
+    void fileStoragePackagesImportInOneDirection() {
+        Set<String> low = Set.of("io", "Disk", "DiskFile", "CorruptionException");
+        Set<String> high = new TreeSet<>(low);
+        high.addAll(List.of("directory", "snapshot", "Recovery", "StoreReport"));
+
+        assertImports(
+                "raft-storage-file",
+                ROOT + ".storage.file",
+                Map.of("io", low, "directory", low, "snapshot", high, "log", high, "shared", high));
+    }
+
     /**
      * Checks the subpackages of another module, from its sources because its classes are built later.
      *
