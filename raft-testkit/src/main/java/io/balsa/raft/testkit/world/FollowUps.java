@@ -26,7 +26,7 @@ final class FollowUps {
     private final List<SimulatedServer> servers;
     private final Roster roster;
     private final Inquiries inquiries;
-    private final boolean isGentle;
+    private final boolean partitions;
     private boolean ended;
 
     FollowUps(
@@ -35,13 +35,13 @@ final class FollowUps {
             List<SimulatedServer> servers,
             Roster roster,
             Inquiries inquiries,
-            boolean isGentle) {
+            boolean partitions) {
         this.world = world;
         this.nemesis = nemesis;
         this.servers = servers;
         this.roster = roster;
         this.inquiries = inquiries;
-        this.isGentle = isGentle;
+        this.partitions = partitions;
     }
 
     void end() {
@@ -54,7 +54,7 @@ final class FollowUps {
         List<Member> newcomers = newVoters(change);
         if (!newcomers.isEmpty() && chance.chance(0.3)) {
             NodeId newcomer = newcomers.get(0).id();
-            if (!isGentle) {
+            if (partitions && asked.leads()) {
                 nemesis.isolate(server(newcomer), chance.between(SECOND, 4 * SECOND));
             }
             world.in(chance.logUniform(SECOND / 50, SECOND), () -> meanwhile(errand, newcomer, chance));

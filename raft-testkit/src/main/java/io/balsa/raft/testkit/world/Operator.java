@@ -50,7 +50,13 @@ final class Operator {
         isGentle = plan.isGentle();
         inquiries = new Inquiries(world, roster, caretaker.counters()::onSnapshotRefused);
         requests = new Requests(servers, caretaker, plan.config());
-        followUps = new FollowUps(world, nemesis, servers, roster, inquiries, isGentle);
+        followUps = new FollowUps(
+                world,
+                nemesis,
+                servers,
+                roster,
+                inquiries,
+                !isGentle && !plan.faults().isEmpty());
         caretaker.onCrash(() -> onMoment(Moment.AFTER_CRASH));
     }
 

@@ -38,7 +38,13 @@ class ScenarioTest {
     @Test
     @DisplayName("decides the fates that are written down, and leaves the others to the weather")
     void doesNotNeedTheWeatherForWhatIsWritten() {
-        Shrinker.Recorded recorded = Shrinker.record(Plan.of(4), new RegisterWorkload(Plan.of(4)));
+        // Late snapshots depend on whether the weather duplicates at all, so both weathers must.
+        Plan plan = IntStream.iterate(4, seed -> seed + 1)
+                .mapToObj(seed -> Plan.of(seed))
+                .filter(candidate -> candidate.weather().duplication() > 0)
+                .findFirst()
+                .orElseThrow();
+        Shrinker.Recorded recorded = Shrinker.record(plan, new RegisterWorkload(plan));
         Weather drawn = recorded.scenario().plan().weather();
         Weather other = new Weather(1, 2, drawn.inOrder(), 0.5, 0.5, 0.5, 0.5);
 
