@@ -1,37 +1,63 @@
 package io.balsa.raft.testkit.plan;
 
-/** The kinds of things that an operator does to a cluster. Each seed allows some of them. */
+/**
+ * The kinds of admin actions. Each seed enables some of them.
+ */
 public enum Act {
-    /** A server that is no member becomes a learner. */
+    /**
+     * Adds a non-member as a learner.
+     */
     ADD_LEARNER,
-    /** A server that is no member becomes a voter, when it has caught up. */
+    /**
+     * Adds a non-member, which becomes a voter once it has caught up.
+     */
     ADD_VOTER,
     /** A learner becomes a voter. */
     PROMOTE,
     /** A voter becomes a learner. */
     DEMOTE,
-    /** A member is none any more: the leader itself, often. */
+    /**
+     * Removes a member, often the leader.
+     */
     REMOVE,
-    /** A member goes and another server comes. */
+    /**
+     * Replaces a member with another server.
+     */
     REPLACE,
-    /** Any number of changes at once, which takes a joint membership if several votes come or go. */
+    /**
+     * Makes several changes at once, through a joint membership if more than one voter changes.
+     */
     SEVERAL,
-    /** A member is reached elsewhere. */
+    /**
+     * Changes a member's address.
+     */
     MOVE,
-    /** A member is more or less eager to lead. */
+    /**
+     * Changes a member's election priority.
+     */
     PRIORITIZE,
-    /** The leadership is handed over: to a given voter, to the fittest, or to who cannot have it. */
+    /**
+     * Transfers leadership to a given voter, the best one, or an ineligible server.
+     */
     TRANSFER,
     /** A snapshot is taken now. */
     SNAPSHOT,
-    /** The newest snapshot is written somewhere else. */
+    /**
+     * Exports the newest snapshot.
+     */
     EXPORT,
-    /** PreVote and pipelining are switched off and commands wait for others, or all that is as the plan has it again. */
+    /**
+     * Turns PreVote and pipelining off and makes commands wait for a batch, or restores the plan's settings.
+     */
     SWITCH_SETTINGS,
-    /** Something that must be refused, and change nothing. */
+    /**
+     * Sends a request that must be refused without any effect.
+     */
     ILLEGAL;
 
-    /** Whether it changes who belongs to the cluster, or who votes. */
+    /**
+     * Whether it changes the members or the voters.
+     */
     public boolean isOfMembership() {
         return switch (this) {
             case ADD_LEARNER, ADD_VOTER, PROMOTE, DEMOTE, REMOVE, REPLACE, SEVERAL, MOVE, PRIORITIZE -> true;

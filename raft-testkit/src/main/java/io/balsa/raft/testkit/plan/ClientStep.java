@@ -1,10 +1,9 @@
 package io.balsa.raft.testkit.plan;
 
 /**
- * What a client does next.
- *
- * @param pauseNanos how long it waits before
- * @param server to which server it turns, counted from 1
- * @param chance the seed of what it wants
+ * A client's next request.
+ * @param pauseNanos the delay before it is sent
+ * @param server the target server, counted from 1
+ * @param chance the seed of its content
  */
 public record ClientStep(long pauseNanos, int server, long chance) {}

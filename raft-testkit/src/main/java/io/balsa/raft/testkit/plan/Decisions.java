@@ -2,16 +2,24 @@ package io.balsa.raft.testkit.plan;
 
 import java.util.List;
 
-/** Everything that is decided about a run from outside while it happens. The same question gets the same answer, always. */
+/**
+ * The external decisions of a run. Every method is deterministic: the same arguments give the same result.
+ */
 public interface Decisions extends Fates {
 
-    /** In peace, clients count their steps from here on: those are what shows that the cluster is alive. */
+    /**
+     * The number of a client's first step in the liveness phase. These steps show that the cluster makes progress.
+     */
     long FIRST_STEP_OF_PEACE = 1_000_001;
 
-    /** The strikes of the nemesis, by time. */
+    /**
+     * The scheduled faults, in time order.
+     */
     List<Strike> strikes();
 
-    /** What an operator does, by time. */
+    /**
+     * The admin actions, in time order.
+     */
     List<Errand> errands();
 
     /** The {@code number}th step of a client, both counted from 1. A step with a negative server is left out. */

@@ -1,18 +1,19 @@
 package io.balsa.raft.testkit.plan;
 
 /**
- * Something that an operator does.
- *
- * @param number counts the errands of a run, from 1
- * @param atNanos when its time has come, since the world began
- * @param asked the number of the server that is asked, counted from 1; {@link #LEADER} for whoever leads then
- * @param moment for which it waits when its time has come
- * @param withinNanos how long after it was asked its server is struck at the latest, if the moment is one before a strike
- * @param chance the seed of everything else about it
+ * A scheduled action of the operator.
+ * @param number its position among the run's actions, from 1
+ * @param atNanos the virtual time at which it is due
+ * @param asked the target server, counted from 1, or {@link #LEADER}
+ * @param moment the event that it waits for once it is due
+ * @param withinNanos the longest delay from the request to the fault, if the moment includes one
+ * @param chance the seed of its remaining choices
  */
 public record Errand(int number, long atNanos, Act act, int asked, Moment moment, long withinNanos, long chance) {
 
-    /** Whoever leads when it is done. */
+    /**
+     * Stands for the leader at the time of the action.
+     */
     public static final int LEADER = 0;
 
     @Override

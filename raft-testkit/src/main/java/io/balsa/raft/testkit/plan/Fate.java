@@ -2,10 +2,9 @@ package io.balsa.raft.testkit.plan;
 
 /**
  * What the network does to a message.
- *
- * @param lost whether it never arrives
- * @param delayNanos after how long it arrives
- * @param againNanos after how long it arrives once more; negative if it does not
+ * @param lost whether it is dropped
+ * @param delayNanos the delivery delay
+ * @param againNanos the delay of a duplicate; negative for none
  */
 public record Fate(boolean lost, long delayNanos, long againNanos) {
 

@@ -1,57 +1,94 @@
 package io.balsa.raft.testkit.plan;
 
-/** The kinds of faults that strike a cluster. Each seed switches on some of them. */
+/**
+ * The kinds of injected faults. Each seed enables some of them.
+ */
 public enum Fault {
     /** A machine or process dies between two duty cycles of its agents. */
     CRASH,
     /** An operator closes a node and starts it again. */
     RESTART,
-    /** The power goes at some operation of the disk, in the middle of a duty cycle. */
+    /**
+     * The power fails during a disk operation, in the middle of a duty cycle.
+     */
     POWER_CUT,
     /** A sync fails; what it should have made durable is lost with the next crash of the machine. */
     SYNC_FAILURE,
     /** A read or a write fails. */
     IO_ERROR,
-    /** There is no room on the disk for a while. */
+    /**
+     * The disk is full for a while.
+     */
     DISK_FULL,
-    /** A bit of what was synced turns, on a machine that is down. Hits less than a quorum, ever. */
+    /**
+     * A bit of synced data flips while the machine is down. Never hits a quorum.
+     */
     BIT_ROT,
-    /** A disk is wiped while its machine is down. Hits less than a quorum, and only where the cluster knows the store. */
+    /**
+     * A disk is wiped while the machine is down. Never hits a quorum, or a store whose id the cluster has not recorded.
+     */
     WIPE,
     /** The disk takes very long for one sync. */
     STALL,
-    /** A process stands still, as in a long collection of garbage, while its sockets go on to accept. */
+    /**
+     * A process pauses, as in a long garbage collection, while its sockets keep accepting data.
+     */
     PAUSE,
     /**
-     * A leader that nobody hears any more, but for its clients, stands still while others lead in turn: it hears of all of
-     * them at once when it goes on.
+     * A leader that only clients can reach pauses while several others lead in turn. It receives all their messages at once when it resumes.
      */
     OVERSLEEP,
-    /** The servers fall into two halves, or into a few and many. */
+    /**
+     * The servers are split into two halves, or into a minority and a majority.
+     */
     SPLIT,
-    /** Nothing passes to or from one server. */
+    /**
+     * One server can neither send nor receive.
+     */
     ISOLATION,
-    /** Nothing passes to one server, but from it. */
+    /**
+     * One server can send but not receive.
+     */
     DEAFNESS,
-    /** Nothing passes from one server, but to it. */
+    /**
+     * One server can receive but not send.
+     */
     MUTENESS,
-    /** Two halves that do not see one another, and one server that sees both. */
+    /**
+     * Two halves cannot reach each other, and one server reaches both.
+     */
     BRIDGE,
-    /** Each server sees its neighbours in a ring only, so that each sees a majority and no two the same. */
+    /**
+     * Each server reaches only its neighbours in a ring, so each sees a different majority.
+     */
     RING,
-    /** Any links are cut, in any direction. */
+    /**
+     * Random links are cut, in random directions.
+     */
     HOLES,
-    /** A server is cut off and comes back, again and again. */
+    /**
+     * A server is repeatedly partitioned and reconnected.
+     */
     FLAPPING,
-    /** A link holds everything up for a while, and then delivers it. */
+    /**
+     * A link holds all messages for a while, and then delivers them.
+     */
     CLOG,
-    /** Whoever comes to lead is cut off or crashes soon after, again and again. */
+    /**
+     * Each new leader is partitioned or crashes soon after its election.
+     */
     HUNT,
-    /** Two leaders take turns so that figure 3.7 of the dissertation may come about. */
+    /**
+     * Two leaders alternate, to provoke figure 3.7 of the dissertation.
+     */
     FIGURE_8,
-    /** A transport tells its node falsely that a peer cannot be reached. */
+    /**
+     * A transport falsely reports that a peer is unreachable.
+     */
     FALSE_ALARM,
-    /** One tells its node falsely that the process of a peer is gone: of the leader, often. Strikes much more often than others. */
+    /**
+     * A transport falsely reports that a peer's process is gone, often the leader's. Much more frequent than other faults.
+     */
     FALSE_DEATH;
 
     /** Whether it stops messages. */
@@ -70,7 +107,9 @@ public enum Fault {
         };
     }
 
-    /** Whether it is one of the network. */
+    /**
+     * Whether it is a network fault.
+     */
     public boolean isOfNetwork() {
         return isPartition() || this == CLOG;
     }

@@ -1,21 +1,35 @@
 package io.balsa.raft.testkit.plan;
 
-/** When an operator does something: often just when it is least convenient. */
+/**
+ * The trigger of an admin action, often the least convenient moment.
+ */
 public enum Moment {
-    /** As soon as its time has come. */
+    /**
+     * As soon as it is due.
+     */
     ANY,
-    /** Right when somebody comes to lead. */
+    /**
+     * Right after a leader is elected.
+     */
     NEW_LEADER,
-    /** When a snapshot is on its way to somebody. */
+    /**
+     * While a snapshot is being sent.
+     */
     INSTALLING,
     /** Right after a server has crashed. */
     AFTER_CRASH,
-    /** As soon as its time has come; and who was asked is cut off soon after. */
+    /**
+     * As soon as it is due; the target server is partitioned soon after.
+     */
     THEN_CUT_OFF,
-    /** As soon as its time has come; and who was asked crashes soon after. */
+    /**
+     * As soon as it is due; the target server crashes soon after.
+     */
     THEN_CRASH;
 
-    /** Whether something must happen before. */
+    /**
+     * Whether the action waits for an event.
+     */
     public boolean isAwaited() {
         return this == NEW_LEADER || this == INSTALLING || this == AFTER_CRASH;
     }

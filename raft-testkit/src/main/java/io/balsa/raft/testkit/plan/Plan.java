@@ -18,18 +18,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The options of a run, which its seed draws: swarm testing, in which every run has some kinds of faults only, and its own
- * measure of each, so that runs differ and rare combinations come to dominate one now and then.
- *
- * @param seed of everything about the run
- * @param founding who the servers are, numbered from 1
- * @param config of every node
- * @param faults that may strike
- * @param weather of the network, while the chaos lasts
- * @param tempo how fast things follow one another
- * @param driftPpm by how many millionths the clock of a server is too fast or too slow at most
- * @param sizes of the stored files
- * @param upkeep what an operator does, and the servers that wait to be added
+ * The options of a run, drawn from its seed. This is swarm testing: each run enables only some kinds of faults, at its own rates, so that rare combinations dominate some runs.
+ * @param seed the source of all random choices
+ * @param founding the initial membership, with servers numbered from 1
+ * @param config the configuration of every node
+ * @param faults the enabled faults
+ * @param weather the network's behaviour during the chaos phase
+ * @param tempo the rates of faults and requests
+ * @param driftPpm the maximum drift of a server's clock, in parts per million
+ * @param sizes the sizes of stored files
+ * @param upkeep the operator's actions and the spare servers
  * @param traits the optional features in use
  */
 public record Plan(
@@ -59,7 +57,9 @@ public record Plan(
     private static final Set<Fault> MILD = EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
     private static final int MOST_DRIFT_WITH_LEASES = 40_000;
 
-    /** Keeps the faults in their order, whatever set they come in: strikes are drawn from it. */
+    /**
+     * Puts the faults in enum order, because the schedule is drawn from this set.
+     */
     public Plan {
         faults = Collections.unmodifiableSet(new TreeSet<>(faults));
         traits = Collections.unmodifiableSet(new TreeSet<>(traits));
@@ -107,7 +107,9 @@ public record Plan(
         return traits;
     }
 
-    /** The same, but for what a cluster must bear without standing still: few messages are lost, and few servers are down. */
+    /**
+     * Returns a copy with faults that must not interrupt progress: few lost messages and few servers down.
+     */
     private Plan gentle() {
         Weather mild = new Weather(20_000, 5_000_000, weather.inOrder(), Math.min(weather.loss(), 0.05), 0, 0, 0);
         Tempo longer = new Tempo(100 * SECOND, 2 * SECOND, 4, SECOND / 5, tempo.sessionPercent(), false, false);
@@ -118,14 +120,15 @@ public record Plan(
         return with(members(3 + 2 * (int) (seed & 1), 0)).with(few).with(mild).with(longer);
     }
 
-    /** Whether a minority of servers is down at most, and at most one message in twenty is lost, so that work must go on. */
+    /**
+     * Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue.
+     */
     public boolean isGentle() {
         return weather.loss() <= 0.05 && weather.lateness() == 0 && !tempo.quietTail() && MILD.containsAll(faults);
     }
 
     /**
-     * The same, but for what keeps figure 3.7 of the dissertation from happening by chance: leaders fall one after the other,
-     * and their entries travel one by one.
+     * Returns a copy that makes figure 3.7 of the dissertation likely: leaders fail in quick succession, and entries are sent one at a time.
      */
     private Plan hunted() {
         SnapshotConfig rare =
@@ -135,7 +138,7 @@ public record Plan(
                 .preVote(false)
                 .snapshots(rare)
                 .build();
-        double old = (seed & 1) * 0.05; // what comes late is of a term that its receiver led before, perhaps
+        double old = (seed & 1) * 0.05; // a late message may belong to a term that its receiver once led
         Weather slow = new Weather(500_000, 8_000_000, true, 0, 0, old, old);
         Tempo longer = new Tempo(60 * SECOND, 8 * SECOND, 4, SECOND / 30, 0, false, false);
         return new Plan(
@@ -193,7 +196,9 @@ public record Plan(
                 Set.of());
     }
 
-    /** By how much two clocks may differ of which each is off by so many millionths: little more than they do. */
+    /**
+     * A tight bound on the relative drift of two clocks that each drift by up to {@code driftPpm}.
+     */
     private static double boundOf(int driftPpm) {
         return (1 + 21L * driftPpm / 10_000) / 1000.0;
     }
@@ -230,32 +235,44 @@ public record Plan(
         return plan.with(members(servers, 0)).with(new Upkeep(0, plan.upkeep.acts(), plan.upkeep.errandNanos()));
     }
 
-    /** The same with other servers. */
+    /**
+     * Returns a copy with this initial membership.
+     */
     public Plan with(Membership servers) {
         return new Plan(seed, servers, config, faults, weather, tempo, driftPpm, sizes, upkeep, traits);
     }
 
-    /** The same with other faults. */
+    /**
+     * Returns a copy with these faults.
+     */
     public Plan with(Set<Fault> others) {
         return new Plan(seed, founding, config, others, weather, tempo, driftPpm, sizes, upkeep, traits);
     }
 
-    /** The same in other weather. */
+    /**
+     * Returns a copy with this network profile.
+     */
     public Plan with(Weather other) {
         return new Plan(seed, founding, config, faults, other, tempo, driftPpm, sizes, upkeep, traits);
     }
 
-    /** The same at another pace. */
+    /**
+     * Returns a copy with these rates.
+     */
     public Plan with(Tempo other) {
         return new Plan(seed, founding, config, faults, weather, other, driftPpm, sizes, upkeep, traits);
     }
 
-    /** The same with another operator. */
+    /**
+     * Returns a copy with this operator profile.
+     */
     public Plan with(Upkeep other) {
         return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, other, traits);
     }
 
-    /** The same with other traits. */
+    /**
+     * Returns a copy with these traits.
+     */
     public Plan withTraits(Set<Trait> others) {
         return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, upkeep, others);
     }
@@ -275,7 +292,9 @@ public record Plan(
         return 2 * config.electionTimeout().toNanos();
     }
 
-    /** That many voters and learners, numbered from 1. */
+    /**
+     * A membership with this many voters and learners, numbered from 1.
+     */
     public static Membership members(int voters, int learners) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         TreeSet<NodeId> voting = new TreeSet<>();
@@ -288,7 +307,9 @@ public record Plan(
         return new Membership(members, voting, new TreeSet<>(), learning);
     }
 
-    /** The voters of a membership, as somebody is told of them who joins: without itself, and without what cannot be known. */
+    /**
+     * The seeds given to a joining node: the other voters, without the details that it cannot know.
+     */
     public static Membership without(Membership membership, NodeId joining) {
         List<Member> greeters = membership.voters().stream()
                 .filter(id -> !id.equals(joining))
@@ -308,7 +329,7 @@ public record Plan(
     private static RaftConfig.Builder config(Draws options) {
         boolean tiny = options.chance(0.3);
         return config(tiny)
-                .preVote(!options.chance(0.2)) // which hides what elections alone would show
+                .preVote(!options.chance(0.2)) // PreVote hides some election bugs
                 .checkQuorum(!options.chance(0.15))
                 .pipelining(window(tiny && options.nextBoolean() ? 1 + options.nextInt(3) : 256));
     }
@@ -326,14 +347,14 @@ public record Plan(
                 .maxPendingReads(tiny ? 16 : 1 << 16)
                 .maxPendingBytes(tiny ? 1 << 12 : 64 << 20)
                 .maxInboxBytes(64 << 20)
-                .memoryBudget(MEMORY_BUDGET); // or a seed would mean something else in another heap
+                .memoryBudget(MEMORY_BUDGET); // fixed, so that a run does not depend on the heap size
     }
 
     private static Set<Fault> faults(Draws options) {
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
-        double share = options.logUniform(5, 70) / 100.0; // a few kinds that strike often, or many
+        double share = options.logUniform(5, 70) / 100.0; // either a few frequent kinds, or many
         List<Fault> all = new ArrayList<>(List.of(Fault.values()));
-        all.remove(Fault.FALSE_DEATH); // which has a chance of its own
+        all.remove(Fault.FALSE_DEATH); // drawn separately
         for (Fault fault : all) {
             if (options.chance(share)) {
                 faults.add(fault);
@@ -355,7 +376,7 @@ public record Plan(
         if (options.chance(0.15)) {
             return Weather.FAIR;
         }
-        boolean slow = options.chance(0.12); // so that an answer often finds its asker in another term
+        boolean slow = options.chance(0.12); // so that replies often arrive in a later term
         return new Weather(
                 options.logUniform(10_000, 1_000_000),
                 slow ? options.logUniform(SECOND / 10, SECOND) : options.logUniform(1_000_000, 50_000_000),

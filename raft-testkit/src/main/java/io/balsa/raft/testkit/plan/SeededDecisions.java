@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Decides by the seed of a plan. */
+/**
+ * Derives all decisions from a plan's seed.
+ */
 public final class SeededDecisions implements Decisions {
 
     private static final long SECOND = 1_000_000_000L;
@@ -14,7 +16,6 @@ public final class SeededDecisions implements Decisions {
 
     private final Plan plan;
 
-    /** The decisions of this plan. */
     public SeededDecisions(Plan plan) {
         this.plan = plan;
     }
@@ -25,7 +26,8 @@ public final class SeededDecisions implements Decisions {
         List<Fault> faults = new ArrayList<>(plan.faults());
         faults.remove(Fault.FALSE_DEATH);
         if (faults.contains(Fault.POWER_CUT)) {
-            faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT)); // of which few find anything that is not synced
+            faults.addAll(List.of(
+                    Fault.POWER_CUT, Fault.POWER_CUT)); // weighted up, because few power cuts find unsynced data
         }
         Draws draws = Draws.stream(plan.seed(), "nemesis");
         long mean = plan.tempo().strikeNanos();
@@ -43,7 +45,9 @@ public final class SeededDecisions implements Decisions {
         return strikes;
     }
 
-    /** Nobody is hurt by one, so there can be many; and they leave the others as they are. */
+    /**
+     * False reports are harmless, so there can be many. Adding them does not change the other faults.
+     */
     private void addFalseDeaths(List<Strike> strikes) {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
         long most = draws.logUniform(SECOND / 10, 2 * SECOND);
@@ -59,8 +63,7 @@ public final class SeededDecisions implements Decisions {
             case PAUSE -> draws.logUniform(SECOND / 100, 10 * SECOND);
             case OVERSLEEP -> draws.between(3 * SECOND, 10 * SECOND);
             case HUNT -> draws.logUniform(2 * SECOND, 12 * SECOND);
-            case DISK_FULL ->
-                draws.logUniform(2 * SECOND, 10 * SECOND); // until the present segment is full, if not longer
+            case DISK_FULL -> draws.logUniform(2 * SECOND, 10 * SECOND); // at least until the current segment is full
             case CLOG -> draws.logUniform(SECOND / 10, 8 * SECOND);
             default ->
                 fault.isPartition()
@@ -75,8 +78,7 @@ public final class SeededDecisions implements Decisions {
         List<Act> acts = new ArrayList<>(plan.upkeep().acts());
         Draws draws = Draws.stream(plan.seed(), "operator");
         long mean = plan.upkeep().errandNanos();
-        long within =
-                3 * plan.weather().mostDelayNanos() + SECOND / 100; // when some have heard of it, and some have not
+        long within = 3 * plan.weather().mostDelayNanos() + SECOND / 100; // when only some servers have received it
         long at = draws.between(SECOND, 2 * SECOND + mean);
         while (at < plan.tempo().chaosNanos() && !acts.isEmpty()) {
             Act act = acts.get(draws.nextInt(acts.size()));
@@ -92,7 +94,9 @@ public final class SeededDecisions implements Decisions {
         boolean mayBeJoint = act == Act.SEVERAL || act == Act.REPLACE;
         Moment drawn = draws.chance(mayBeJoint ? 0.25 : 0.5) ? Moment.ANY : all.get(draws.nextInt(all.size()));
         if (mayBeJoint && drawn.isAwaited() && drawn != Moment.NEW_LEADER) {
-            drawn = drawn == Moment.INSTALLING ? Moment.THEN_CUT_OFF : Moment.THEN_CRASH; // in the joint phase, perhaps
+            drawn = drawn == Moment.INSTALLING
+                    ? Moment.THEN_CUT_OFF
+                    : Moment.THEN_CRASH; // possibly during the joint phase
         }
         return plan.isGentle() && !drawn.isAwaited() ? Moment.ANY : drawn;
     }
@@ -106,7 +110,8 @@ public final class SeededDecisions implements Decisions {
     public ClientStep step(int client, long number) {
         Draws chance = Draws.of(plan.seed(), STEPS, client, number);
         long pause = chance.between(1, 2 * plan.tempo().clientPauseNanos());
-        int among = chance.chance(0.8) ? plan.founding().members().size() : plan.size(); // few ask who is no member yet
+        int among =
+                chance.chance(0.8) ? plan.founding().members().size() : plan.size(); // few requests go to non-members
         return new ClientStep(pause, 1 + chance.nextInt(among), chance.nextLong());
     }
 }

@@ -1,17 +1,18 @@
 package io.balsa.raft.testkit.plan;
 
 /**
- * A fault that strikes at a moment.
- *
- * @param number counts the strikes of a run, from 1
- * @param atNanos when, since the world began
- * @param victim the number of a server, counted from 1; {@link #LEADER} for whoever leads then
- * @param lastsNanos for how long
- * @param chance the seed of everything else about it
+ * A fault and the time at which it is injected.
+ * @param number its position among the run's faults, from 1
+ * @param atNanos the virtual time of injection
+ * @param victim the target server, counted from 1, or {@link #LEADER}
+ * @param lastsNanos its duration
+ * @param chance the seed of its remaining choices
  */
 public record Strike(int number, long atNanos, Fault fault, int victim, long lastsNanos, long chance) {
 
-    /** Whoever leads when it strikes. */
+    /**
+     * Stands for the leader at the time of the fault.
+     */
     public static final int LEADER = 0;
 
     @Override

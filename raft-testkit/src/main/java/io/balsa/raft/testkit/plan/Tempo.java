@@ -1,15 +1,14 @@
 package io.balsa.raft.testkit.plan;
 
 /**
- * How fast things follow one another in a run.
- *
- * @param chaosNanos how long faults strike
- * @param strikeNanos the mean time from one strike to the next
- * @param clients how many clients there are
- * @param clientPauseNanos the mean time from an answer that a client gets to its next question
- * @param quietTail whether the clients do nothing in the last third of the chaos: some traps are undone by any write
- * @param sessionPercent of a hundred commands, how many are proposed in a session
- * @param stability whether a while of peace follows in which nobody may lose the lead
+ * The durations and rates of a run.
+ * @param chaosNanos the length of the chaos phase
+ * @param strikeNanos the mean time between faults
+ * @param clients the number of clients
+ * @param clientPauseNanos the mean time from a client's reply to its next request
+ * @param quietTail whether clients are idle in the last third of the chaos phase, because any write hides some bugs
+ * @param sessionPercent the percentage of commands proposed in a session
+ * @param stability whether the liveness phase includes a period in which the leader must not change
  */
 public record Tempo(
         long chaosNanos,
@@ -20,7 +19,9 @@ public record Tempo(
         boolean quietTail,
         boolean stability) {
 
-    /** The same with another share of commands that are proposed in sessions. */
+    /**
+     * Returns a copy with this percentage of session commands.
+     */
     public Tempo withSessions(int percent) {
         return new Tempo(chaosNanos, strikeNanos, clients, clientPauseNanos, percent, quietTail, stability);
     }

@@ -5,18 +5,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an operator does in a run.
- *
- * @param spares how many servers there are beyond the founding members; they run and wait to be added
- * @param acts what is done
- * @param errandNanos the mean time from one errand to the next
+ * The operator's behaviour in a run.
+ * @param spares the number of servers outside the initial membership, which run and wait to be added
+ * @param acts the enabled kinds of actions
+ * @param errandNanos the mean time between actions
  */
 public record Upkeep(int spares, Set<Act> acts, long errandNanos) {
 
-    /** Nothing is done, and nobody could be added. */
+    /**
+     * No actions and no spare servers.
+     */
     public static final Upkeep NONE = new Upkeep(0, Set.of(), 1_000_000_000L);
 
-    /** Keeps the acts in their order: errands are drawn from them. */
+    /**
+     * Puts the kinds in enum order, because actions are drawn from this set.
+     */
     public Upkeep {
         acts = Collections.unmodifiableSet(new TreeSet<>(acts));
     }

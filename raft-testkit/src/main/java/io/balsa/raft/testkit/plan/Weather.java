@@ -3,15 +3,14 @@ package io.balsa.raft.testkit.plan;
 import io.balsa.raft.testkit.Draws;
 
 /**
- * What the network does to messages, whatever link they take.
- *
- * @param leastDelayNanos how long a message takes at least
- * @param mostDelayNanos how long at most, as a rule
- * @param inOrder whether messages of a link keep their order, but for those that are held up or repeated
- * @param loss how likely a message is lost
- * @param duplication how likely it arrives twice
- * @param lateness how likely it is held up for much longer than the rule, over elections perhaps
- * @param staleness how likely it comes again after up to a minute
+ * The delays and fault rates of all links.
+ * @param leastDelayNanos the minimum delay
+ * @param mostDelayNanos the maximum delay of a message that is not late
+ * @param inOrder whether a link preserves order, apart from late and duplicated messages
+ * @param loss the probability that a message is dropped
+ * @param duplication the probability that it arrives twice
+ * @param lateness the probability of a much longer delay, which may span elections
+ * @param staleness the probability that it arrives again up to a minute later
  */
 public record Weather(
         long leastDelayNanos,
@@ -22,16 +21,22 @@ public record Weather(
         double lateness,
         double staleness) {
 
-    /** Nothing but a short delay. */
+    /**
+     * A short delay and no faults.
+     */
     public static final Weather FAIR = new Weather(20_000, 200_000, true, 0, 0, 0, 0);
 
-    /** Messages that are held up for longer than this do not hold up those behind them. */
+    /**
+     * A message delayed for longer than this does not block those behind it.
+     */
     public static final long LATE_NANOS = 50_000_000L;
 
     private static final long LATEST_NANOS = 6_000_000_000L;
     private static final long STALEST_NANOS = 60_000_000_000L;
 
-    /** The fate of a message with this chance. */
+    /**
+     * Draws the fate of one message.
+     */
     Fate fate(Draws chance) {
         if (chance.chance(loss)) {
             return Fate.LOST;

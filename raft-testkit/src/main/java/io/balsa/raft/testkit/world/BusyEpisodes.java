@@ -106,7 +106,9 @@ final class BusyEpisodes {
         writeToAll(30);
     }
 
-    /** The peers restore what corruption takes. A group without peers would keep the store from opening. */
+    /**
+     * The peers restore the corrupt entries. A group without peers would keep the store from opening.
+     */
     void corruptLog() {
         writeToAll(8);
         cluster.settle();

@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
-/** Takes servers down, looks after those that went down by themselves, and brings them back. */
+/**
+ * Crashes and restarts servers, corrupts their disks, and restarts those that stopped on a failure.
+ */
 final class Caretaker {
 
     private static final long SECOND = 1_000_000_000L;
@@ -29,9 +31,9 @@ final class Caretaker {
     private final Roster roster;
     private final Soundness soundness;
     private final Draws draws;
-    private final BitSet abandoned = new BitSet(); // servers that nobody starts any more, for the time being
-    private final BitSet again = new BitSet(); // servers that lose their power once more, soon after they start
-    private final long[] downNanos; // for how long whoever fails next stays down
+    private final BitSet abandoned = new BitSet(); // servers that are not restarted for now
+    private final BitSet again = new BitSet(); // servers that lose power again soon after they start
+    private final long[] downNanos; // by server: the length of its next outage
     private Optional<Violation> violation = Optional.empty();
     private Runnable onCrash = () -> {};
     private IntConsumer onEnd = server -> {};
@@ -58,7 +60,9 @@ final class Caretaker {
         downNanos = new long[plan.size() + 1];
     }
 
-    /** Which servers can be counted on. */
+    /**
+     * Tracks which servers still have all their durable data.
+     */
     Soundness soundness() {
         return soundness;
     }
@@ -67,27 +71,37 @@ final class Caretaker {
         return counters;
     }
 
-    /** Tells who wants to know that a server has crashed. */
+    /**
+     * Registers a listener for crashes.
+     */
     void onCrash(Runnable listener) {
         onCrash = listener;
     }
 
-    /** Tells who wants to know the number of each server whose process has ended while its machine runs on. */
+    /**
+     * Registers a listener that receives the number of each server whose process ends while its machine keeps running.
+     */
     void onEnd(IntConsumer listener) {
         onEnd = listener;
     }
 
-    /** How often a process or machine has crashed. */
+    /**
+     * The number of process and machine crashes so far.
+     */
     int crashes() {
         return crashes;
     }
 
-    /** What was found when a node stopped: a future would swallow what its callbacks throw. */
+    /**
+     * The violation found when a node stopped. It is stored because a future swallows what its callbacks throw.
+     */
     Optional<Violation> violation() {
         return violation;
     }
 
-    /** From now on nobody takes anybody down. */
+    /**
+     * Stops injecting crashes.
+     */
     void calm() {
         calm = true;
         for (SimulatedServer server : servers) {
@@ -98,9 +112,11 @@ final class Caretaker {
         }
     }
 
-    // --- down ---
+    // --- stopping servers ---
 
-    /** Whoever goes down next, for whatever reason, stays down for so long. */
+    /**
+     * Sets the length of this server's next outage, whatever causes it.
+     */
     void staysDown(SimulatedServer victim, long nanos) {
         downNanos[victim.number()] = nanos;
     }
@@ -123,20 +139,23 @@ final class Caretaker {
         comeBack(victim);
     }
 
-    /** A server is taken down and stays down, until it is wanted again. */
+    /**
+     * Takes a server down until {@link #bringBack} is called.
+     */
     void abandon(SimulatedServer server) {
         abandoned.set(server.number());
         server.crash(SimulatedDisk.Crash.PROCESS_ONLY);
         onEnd.accept(server.number());
     }
 
-    /** All come back. */
+    /**
+     * Brings all servers back.
+     */
     void bringBack() {
         abandoned.clear();
         servers.forEach(this::start);
     }
 
-    /** This one comes back. */
     void bringBack(SimulatedServer server) {
         abandoned.clear(server.number());
         start(server);
@@ -150,7 +169,9 @@ final class Caretaker {
         });
     }
 
-    /** The power went in the middle of something that a server did. */
+    /**
+     * Handles a power cut in the middle of a disk operation.
+     */
     void onPowerCut() {
         for (SimulatedServer server : servers) {
             if (server.isPowerless()) {
@@ -163,7 +184,9 @@ final class Caretaker {
         }
     }
 
-    /** A node has stopped by itself, as it should in trouble: somebody looks after it, after a while. */
+    /**
+     * Handles a node that stopped itself on a failure, as it should: it is restarted after a delay.
+     */
     void onFailed(SimulatedServer victim, Throwable cause) {
         if (!Causes.isOfDisk(cause) || !victim.troubles().hasHit()) {
             violation = Optional.of(Causes.violationIn(cause)
@@ -184,11 +207,10 @@ final class Caretaker {
         });
     }
 
-    // --- damage ---
+    // --- corruption ---
 
     /**
-     * Turns a bit. The store is closed before, and nothing may keep it from that, because damage to the last batch of one that
-     * was not looks like a torn write, as it must, and its loss could undo what was committed.
+     * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt last batch looks like a torn write, and discarding it could lose committed entries.
      */
     void rot(SimulatedServer victim, Draws chance) {
         victim.troubles().calm();
@@ -199,9 +221,8 @@ final class Caretaker {
     }
 
     /**
-     * A disk is replaced by an empty one. Its server comes back as it was once started, or is told to join.
-     *
-     * @param joins whether it is told to join; a server that never was one of the founders is, anyway
+     * Replaces a server's disk with an empty one. The server restarts with its original configuration, or as a joining node.
+     * @param joins whether it restarts as a joining node; a server outside the initial membership always does
      */
     void wipe(SimulatedServer victim, boolean joins) {
         if (victim.isUp()) {
@@ -216,16 +237,18 @@ final class Caretaker {
         roster.onWiped(victim.id());
     }
 
-    // --- up ---
+    // --- starting servers ---
 
-    /** Starts a server, which must be able to, unless its term or vote is damaged: then it must say so. */
+    /**
+     * Starts a server. The start must succeed unless the term or vote is corrupt, in which case the node must report that.
+     */
     void start(SimulatedServer server) {
         if (server.isUp() || soundness.isRuined(server)) {
             return;
         }
         if (!calm && again.get(server.number())) {
             again.clear(server.number());
-            server.troubles().cutPowerAfter(1 + draws.nextInt(30)); // while it recovers, perhaps
+            server.troubles().cutPowerAfter(1 + draws.nextInt(30)); // possibly during recovery
         }
         if (!calm) {
             server.database().injectFaults();
@@ -251,7 +274,9 @@ final class Caretaker {
         soundness.ruin(server);
     }
 
-    /** All servers that can ever start again. */
+    /**
+     * The servers that are still able to start.
+     */
     List<SimulatedServer> sound() {
         List<SimulatedServer> sound = new ArrayList<>(servers);
         sound.removeIf(soundness::isRuined);

@@ -4,12 +4,16 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.Optional;
 
-/** Why a node has stopped by itself. */
+/**
+ * Classifies the failure that stopped a node.
+ */
 final class Causes {
 
     private Causes() {}
 
-    /** What an oracle found, if that is why. */
+    /**
+     * The oracle's violation behind this failure, if any.
+     */
     static Optional<Violation> violationIn(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof Violation found) {
@@ -26,7 +30,9 @@ final class Causes {
                 .orElseGet(() -> new Violation("A1", where + ": " + cause, cause));
     }
 
-    /** Whether its storage is why. */
+    /**
+     * Whether the storage caused this failure.
+     */
     static boolean isOfDisk(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof StorageException) {

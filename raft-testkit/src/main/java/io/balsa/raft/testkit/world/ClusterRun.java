@@ -20,20 +20,19 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * One run of a simulated cluster: a while of chaos, then peace for a part of it that must be enough, then for all of it.
+ * One run of a simulated cluster: a chaos phase with faults, then the {@link Peace}, in which first a quorum and then the whole cluster must make progress.
  */
 public final class ClusterRun {
 
     /**
-     * What a run has come to.
-     *
-     * @param hash equal for two runs in which the same happened
-     * @param events how many things happened
-     * @param simulatedNanos how long it took in the simulated world
-     * @param committed index of the last entry that was committed
-     * @param strikes how many strikes of the nemesis had a victim
-     * @param crashes how many processes or machines have crashed
-     * @param violation what was found, if anything
+     * The outcome of a run.
+     * @param hash equal for two runs with the same events
+     * @param events the number of events executed
+     * @param simulatedNanos the duration in virtual time
+     * @param committed the index of the last committed entry
+     * @param strikes the number of scheduled faults that hit a server
+     * @param crashes the number of process and machine crashes
+     * @param violation the violation found, if any
      */
     public record Result(
             Plan plan,
@@ -47,7 +46,7 @@ public final class ClusterRun {
             Coverage coverage,
             Optional<Violation> violation) {}
 
-    private static final int LOOK_EVERY = 64; // events
+    private static final int LOOK_EVERY = 64; // in events
 
     private final Plan plan;
     private final Decisions decisions;
@@ -63,21 +62,24 @@ public final class ClusterRun {
     private final Roster roster;
     private final Nemesis nemesis;
     private final Operator operator;
-    private int fullCheckEvery = LOOK_EVERY; // events; most checks are made at each of them
+    private int fullCheckEvery = LOOK_EVERY; // in events; most checks run after every event
     private Optional<Violation> foundMeanwhile = Optional.empty();
     private boolean isMeanwhile;
 
-    /** The run of this seed, with all that it brings. */
+    /**
+     * The run of the plan drawn from this seed.
+     */
     public ClusterRun(long seed) {
         this(Plan.of(seed));
     }
 
-    /** A run of this plan. */
     public ClusterRun(Plan plan) {
         this(plan, new SeededDecisions(plan), new RegisterWorkload(plan), Optional.empty());
     }
 
-    /** A run that happens when {@link #run} is called. */
+    /**
+     * Prepares a run; {@link #run} executes it.
+     */
     public ClusterRun(Plan plan, Decisions decisions, Workload workload, Optional<Story> story) {
         this.plan = plan;
         this.decisions = decisions;
@@ -110,13 +112,17 @@ public final class ClusterRun {
                 (server, chance) -> clients.get(chance.nextInt(clients.size())).crowd(server, chance));
     }
 
-    /** Compares all servers with each other after every event, which takes longer, and changes nothing about the run. */
+    /**
+     * Runs the full cross-server check after every event. This is slower, but does not change the run.
+     */
     public ClusterRun inSteps() {
         fullCheckEvery = 1;
         return this;
     }
 
-    /** Lets it happen. */
+    /**
+     * Runs until the end or the first violation.
+     */
     public Result run() {
         Optional<Violation> violation = Optional.empty();
         try {
@@ -207,7 +213,9 @@ public final class ClusterRun {
         operator.end();
     }
 
-    /** In what a cluster must bear, work may pause, but not for long (L6). */
+    /**
+     * Advances time. Under tolerable faults, commits may pause only briefly (L6).
+     */
     private void passWorking(long nanos) {
         long bound = Peace.BOUND * plan.electionTimeoutMaxNanos();
         for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
@@ -218,15 +226,16 @@ public final class ClusterRun {
         }
     }
 
-    /** Lets so much time pass. */
+    /**
+     * Advances virtual time.
+     */
     void pass(long nanos) {
         passUntil(() -> false, nanos);
     }
 
     /**
-     * Lets time pass until something is the case.
-     *
-     * @return whether it came to be, within so much time
+     * Advances virtual time until the condition holds.
+     * @return whether it held within the given time
      */
     boolean passUntil(BooleanSupplier condition, long nanos) {
         long end = world.nowNanos() + nanos;
@@ -258,7 +267,9 @@ public final class ClusterRun {
         }
     }
 
-    /** Lets others go on while somebody waits for its disk; one at a time, so that it nests but once. */
+    /**
+     * Runs other events while one server blocks on its disk. Only one server does so at a time, so calls nest at most once.
+     */
     private void meanwhile(long nanos) {
         if (isMeanwhile) {
             return;
@@ -269,7 +280,8 @@ public final class ClusterRun {
                 step();
             }
         } catch (Violation found) {
-            foundMeanwhile = Optional.of(found); // who waited may be gone, and nobody would hear of it
+            foundMeanwhile =
+                    Optional.of(found); // the blocked process may have crashed, and would then swallow the violation
         } finally {
             isMeanwhile = false;
         }

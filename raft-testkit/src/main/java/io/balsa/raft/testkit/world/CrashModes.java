@@ -4,7 +4,9 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import java.util.List;
 
-/** Draws what a crash leaves of what was not synced. */
+/**
+ * Draws how much unsynced data survives a crash.
+ */
 final class CrashModes {
 
     private static final List<Crash> ALL = List.of(Crash.values());
@@ -13,12 +15,16 @@ final class CrashModes {
 
     private CrashModes() {}
 
-    /** Any. */
+    /**
+     * Draws any crash mode.
+     */
     static Crash any(Draws draws) {
         return ALL.get(draws.nextInt(ALL.size()));
     }
 
-    /** For a power cut in the middle of a write: more often than not one that leaves a part of it. */
+    /**
+     * Draws a mode for a power cut during a write, usually one that tears the write.
+     */
     static Crash torn(Draws draws) {
         return draws.nextBoolean() ? TORN.get(draws.nextInt(TORN.size())) : any(draws);
     }

@@ -3,7 +3,9 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.testkit.plan.Fault;
 import java.util.BitSet;
 
-/** Links through which nothing passes, until it is mended. Several cuts may hit the same link. */
+/**
+ * A set of links that drop all messages until the cut is healed. Several cuts may include the same link.
+ */
 final class Cut {
 
     private final Fault shape;
@@ -20,7 +22,9 @@ final class Cut {
         return shape;
     }
 
-    /** Whom it is about, if it is about anyone. */
+    /**
+     * The server that this cut targets. Not every cut has one.
+     */
     SimulatedServer victim() {
         return victim;
     }
@@ -34,7 +38,9 @@ final class Cut {
         return links.get(link);
     }
 
-    /** A message could not pass. True for the first one. */
+    /**
+     * Records a dropped message, and returns whether it is the first.
+     */
     boolean stops() {
         boolean first = !stoppedAny;
         stoppedAny = true;

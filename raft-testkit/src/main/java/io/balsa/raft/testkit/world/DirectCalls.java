@@ -6,15 +6,16 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks for a change of one step by the method that is made for it. */
+/**
+ * Requests a single-step membership change through the dedicated {@link MembershipAdmin} method.
+ */
 final class DirectCalls {
 
     private DirectCalls() {}
 
     /**
-     * Asks.
-     *
-     * @param before the membership that the step was thought of in
+     * Sends the request.
+     * @param before the membership for which the step was planned
      */
     static CompletableFuture<Membership> ask(MembershipAdmin admin, MembershipChange.Step step, Membership before) {
         if (step instanceof MembershipChange.Add add) {

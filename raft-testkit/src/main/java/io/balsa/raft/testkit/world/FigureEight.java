@@ -4,11 +4,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries to bring about what figure 3.7 of the dissertation shows (figure 8 of the paper): an entry of an earlier term comes to
- * be on a majority, is not committed, and is overwritten. It takes more coincidences than chance alone brings: a first leader
- * is cut off while clients write to it; a second falls as soon as it leads; the first is brought back, replicates what it
- * has, and falls before anything of its new term is replicated; the second comes back, and leads with a later last term.
- * Who is elected, and how far anything gets, is left to chance.
+ * Tries to produce figure 3.7 of the dissertation (figure 8 of the paper): an entry of an earlier term reaches a majority, is not committed, and is overwritten. Random faults alone rarely get there, so this class scripts them.
+ *
+ * <p>The first leader is partitioned while clients write to it. The second is taken out as soon as it is elected. The first returns, replicates its old entries, and is taken out before it replicates any of its new term. The second returns and wins with a later last term. Election results and replication progress stay random.
  */
 final class FigureEight {
 
@@ -25,8 +23,7 @@ final class FigureEight {
     private boolean over;
 
     /**
-     * Begins with the server that leads.
-     *
+     * Starts the scenario with the current leader.
      * @param isNear whether an entry of an earlier term is on a majority and not committed
      */
     FigureEight(World world, Partitions partitions, BooleanSupplier isNear, SimulatedServer leader) {
@@ -42,7 +39,9 @@ final class FigureEight {
         return over;
     }
 
-    /** Somebody has come to lead. */
+    /**
+     * Called when a server becomes leader.
+     */
     void onLeader(SimulatedServer leader) {
         if (over || (leader.equals(first) && second == null)) {
             return;

@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Repeats and withdraws an operator's membership changes, whatever has become of them, and checks the replies (R6). */
+/**
+ * Repeats and withdraws an operator's membership changes, whatever their outcome, and checks the replies (R6).
+ */
 final class FollowUps {
 
     private static final long SECOND = 1_000_000_000L;
@@ -145,7 +147,9 @@ final class FollowUps {
         });
     }
 
-    /** The committed entries of those among these members whose disk is lost by now. */
+    /**
+     * The committed member records of those members whose disk has since been wiped.
+     */
     private List<Member> wiped(List<Member> members) {
         return members.stream()
                 .flatMap(member -> roster.committed().member(member.id()).stream())

@@ -14,7 +14,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Draws requests that must be refused, whoever is asked: as for what it would take, nobody can do it. */
+/**
+ * Draws admin requests that every node must refuse.
+ */
 final class IllegalRequests {
 
     private static final long NOBODY = 999;
@@ -27,14 +29,15 @@ final class IllegalRequests {
         this.maxCommandBytes = maxCommandBytes;
     }
 
-    /** One, if this membership allows for what is drawn. */
+    /**
+     * Returns one request, or none if the drawn kind does not apply to this membership.
+     */
     List<Request> draw(Errand errand, RaftStatus status, Draws chance) {
         return chance.nextInt(3) > 0 ? change(errand, status, chance) : other(errand, status, chance);
     }
 
     /**
-     * All go but the leader and a voter that has forgotten its promises, so that too few are left to decide anything; nothing
-     * if that one has no vote any more, or somebody else leads who may not know.
+     * Requests the removal of all members except the leader and a voter that lost its store, which would leave no usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the loss.
      */
     static Optional<Request> letGo(RaftStatus leader, long term, Notice.StoreLost lost) {
         Membership now = leader.membership();
@@ -110,7 +113,9 @@ final class IllegalRequests {
         };
     }
 
-    /** An address that nobody has used before. */
+    /**
+     * Returns an unused address.
+     */
     private static String fresh(NodeId id, Errand errand) {
         return SimulatedNetwork.address((int) id.value(), errand.number() * 10 + 9);
     }
@@ -130,7 +135,9 @@ final class IllegalRequests {
         return List.of();
     }
 
-    /** Refused for this reason, unless the membership is another by then, or other things are in the way. */
+    /**
+     * A request that must be refused for this reason, unless the membership has changed or a transient refusal comes first.
+     */
     private static List<Request> refused(
             String what, MembershipChange change, RaftStatus status, ChangeRefusal reason) {
         if (status.membership().isJoint()) {

@@ -24,12 +24,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what an operator is told: every question to a node that stays alive is answered, in one of the library's words; what
- * was done is in the committed log, and what was refused is nowhere.
+ * Checks the results of admin requests. Every request to a node that stays up completes, with a result or one of the library's exceptions. A successful change is in the committed log, and a refused one is in no log.
  */
 final class Inquiries {
 
-    /** What may be in the way of whatever is asked. */
+    /**
+     * Refusals that any request may receive.
+     */
     private static final Set<ChangeRefusal> IN_THE_WAY = EnumSet.of(
             ChangeRefusal.NOT_LEADER,
             ChangeRefusal.NOT_READY,
@@ -53,9 +54,8 @@ final class Inquiries {
     private Optional<Violation> violation = Optional.empty();
 
     /**
-     * Nobody has asked yet.
-     *
-     * @param onRefused is told of each refusal
+     * Creates a checker with no pending requests.
+     * @param onRefused called for each refusal
      */
     Inquiries(World world, Roster roster, Consumer<ChangeRefusal> onRefused) {
         this.onRefused = onRefused;
@@ -64,18 +64,24 @@ final class Inquiries {
         roster.intended(this::targets);
     }
 
-    /** What was found in an answer: a future would swallow what its callbacks throw. */
+    /**
+     * The violation found in a result. It is stored because a future swallows what its callbacks throw.
+     */
     Optional<Violation> violation() {
         return violation;
     }
 
-    /** Whether one of these servers owes an answer, though its node is still the one that was asked. */
+    /**
+     * Whether a request is pending on the current incarnation of one of these servers.
+     */
     boolean areWaitingFor(List<SimulatedServer> some) {
         open.removeIf(question -> !question.isDue());
         return open.stream().anyMatch(question -> some.contains(question.server));
     }
 
-    /** The memberships that were asked for and may still come to be appended. */
+    /**
+     * The requested memberships that may still be appended.
+     */
     List<Membership> targets() {
         List<Membership> targets = new ArrayList<>();
         for (Question question : open) {
@@ -87,9 +93,8 @@ final class Inquiries {
     }
 
     /**
-     * Asks.
-     *
-     * @param then is told, when there is an answer, whether it is a good one
+     * Sends a request.
+     * @param then called on completion, with whether the request succeeded
      */
     void ask(Request request, SimulatedServer server, RaftNode node, Consumer<Boolean> then) {
         Question question = new Question(request, server, node);
@@ -117,7 +122,9 @@ final class Inquiries {
         });
     }
 
-    /** A repetition may append what the first request was refused. */
+    /**
+     * Records a retry, which may append a change that was refused the first time.
+     */
     void onRepeated(MembershipChange change) {
         for (MembershipChange.Step step : change.steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -195,7 +202,9 @@ final class Inquiries {
         }
     }
 
-    /** What was refused has left no trace. */
+    /**
+     * Checks that no refused change was appended.
+     */
     void finish() {
         for (Request request : refused) {
             if (request.tag()

@@ -9,19 +9,23 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Counts which damage was found when a server came back, and what of it was given back by a leader. */
+/**
+ * Counts the kinds of corruption found at startup, and those that a leader then repaired.
+ */
 final class Mends {
 
     private final Coverage coverage;
     private final Predicate<NodeId> mending;
-    private final Map<NodeId, Counter> waiting = new HashMap<>(); // looked up only
+    private final Map<NodeId, Counter> waiting = new HashMap<>(); // never iterated, so its order does not matter
 
     Mends(Coverage coverage, Predicate<NodeId> mending) {
         this.coverage = coverage;
         this.mending = mending;
     }
 
-    /** It has looked at its disk, and goes on with what it found. */
+    /**
+     * Called when a server has recovered its storage.
+     */
     void onRecovered(NodeId server, Recovery recovery) {
         boolean cut = recovery.repair().flatMap(Recovery.Mending::damage).isPresent();
         boolean damaged = cut || !recovery.snapshots().damaged().isEmpty();
@@ -38,7 +42,9 @@ final class Mends {
         }
     }
 
-    /** It has more on its disk now. */
+    /**
+     * Called when a server has made more of its log durable.
+     */
     void onDurable(NodeId server) {
         if (waiting.containsKey(server) && !mending.test(server)) {
             coverage.count(waiting.remove(server));

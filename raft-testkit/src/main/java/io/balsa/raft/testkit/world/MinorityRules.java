@@ -35,7 +35,9 @@ final class MinorityRules {
         draws = Draws.stream(run.plan().seed(), "minority");
     }
 
-    /** L9, in some of the runs. Call when the servers have just been brought back; they are back again afterwards. */
+    /**
+     * Checks L9, in some runs. Call it right after the servers are brought back; they are all up again when it returns.
+     */
     void checkOnCleanHealth() {
         if (draws.chance(0.4) && members().stream().noneMatch(soundness::isRuined) && awaitCleanHealth()) {
             stopMinority("L9", Counter.MINORITIES_STOPPED_ON_HEALTH);
@@ -44,7 +46,9 @@ final class MinorityRules {
         }
     }
 
-    /** L8. The minority stays down. */
+    /**
+     * Checks L8. The minority stays down.
+     */
     void checkAfterRecovery() {
         run.passUntil(() -> allMembers(health -> !health.has(RaftHealth.Kind.CANNOT_VOTE)), boundNanos);
         stopMinority("L8", Counter.MINORITIES_STOPPED);

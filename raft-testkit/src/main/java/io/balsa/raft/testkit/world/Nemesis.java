@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the strikes of a run, and takes care that what must survive can. */
+/**
+ * Injects the scheduled faults of a run, and skips those that the cluster could not be expected to survive.
+ */
 final class Nemesis {
 
     private static final long SECOND = 1_000_000_000L;
@@ -54,12 +56,13 @@ final class Nemesis {
         insideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
     }
 
-    /** Who takes servers down and brings them back. */
     Caretaker caretaker() {
         return caretaker;
     }
 
-    /** How many strikes had a victim. */
+    /**
+     * The number of scheduled faults that hit a server.
+     */
     int strikes() {
         return strikes;
     }
@@ -70,7 +73,9 @@ final class Nemesis {
         }
     }
 
-    /** Peace, for the network and for whoever is up. */
+    /**
+     * Ends the faults of the network and of all running servers.
+     */
     void end() {
         ended = true;
         figureEight = Optional.empty();
@@ -78,12 +83,16 @@ final class Nemesis {
         caretaker.calm();
     }
 
-    /** Says who gives a leader that is cut off much to do. */
+    /**
+     * Sets the action that floods a partitioned leader with requests.
+     */
     void crowdBy(BiConsumer<SimulatedServer, Draws> clients) {
         crowd = clients;
     }
 
-    /** Nothing passes to or from a server for so long. */
+    /**
+     * Partitions a server in both directions for the given time.
+     */
     void isolate(SimulatedServer victim, long nanos) {
         if (!ended) {
             partitions.isolate(victim, nanos);
@@ -91,7 +100,9 @@ final class Nemesis {
         }
     }
 
-    /** The log of a leader that is cut off outgrows those of the others, until it hears of them again. */
+    /**
+     * Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects.
+     */
     private void crowd(SimulatedServer victim, Draws chance) {
         if (victim.leads() && chance.chance(0.7)) {
             crowd.accept(victim, chance);
@@ -125,7 +136,8 @@ final class Nemesis {
             case PAUSE -> victim.freeze(strike.lastsNanos());
             case STALL -> {
                 victim.stall(strike.lastsNanos());
-                if (victim.leads() && chance.nextBoolean()) { // and has a successor before its own entries are written
+                if (victim.leads()
+                        && chance.nextBoolean()) { // so that it has a successor before its own entries are written
                     partitions.isolate(victim, strike.lastsNanos() / 2);
                 } else if (!victim.leads() && chance.chance(0.8)) {
                     leader().ifPresent(leader -> leaveTo(victim, leader, strike.lastsNanos(), chance));
@@ -147,16 +159,19 @@ final class Nemesis {
         }
     }
 
-    /** Only one still hears the leader, whose disk hangs: what the next one replaces there waits for the disk as well. */
+    /**
+     * Leaves a leader connected to one follower only, and stalls its disk. The next leader's overwrites then queue behind the stalled write.
+     */
     private void leaveTo(SimulatedServer last, SimulatedServer leader, long nanos, Draws chance) {
         partitions.leaveTo(last, leader, nanos);
-        world.in(SECOND / 100, () -> crowd(leader, chance)); // when the disk is at something
+        world.in(SECOND / 100, () -> crowd(leader, chance)); // once the disk is busy
     }
 
     private void oversleep(SimulatedServer leader, long nanos) {
         boolean relays = draws.chance(0.7);
         if (!relays) {
-            servers.get(draws.nextInt(servers.size())).stall(nanos); // whoever's disk hears of all of them at once, too
+            servers.get(draws.nextInt(servers.size()))
+                    .stall(nanos); // that server then writes the entries of all these leaders in one batch
         }
         isolate(leader, SECOND / 3);
         world.in(SECOND / 3, () -> {
@@ -169,8 +184,7 @@ final class Nemesis {
     }
 
     /**
-     * Whoever leads next falls when another knows that the first entry of its term is committed: the leader after it tells the
-     * sleeper so, which has heard of that entry only.
+     * Takes out the next leader once a follower knows that the first entry of its term is committed. The leader after it then sends that commit index to the paused server, which has received only that entry.
      */
     private void relay(SimulatedServer leader, long term, long before, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
@@ -186,7 +200,9 @@ final class Nemesis {
         return server.node().map(node -> node.status().commitIndex()).orElse(0L);
     }
 
-    /** Whoever hears nobody, and minds its quorum, leads for a while only, unless it needs nobody (L7). */
+    /**
+     * With CheckQuorum, a leader that receives no messages must step down in time, unless it is a quorum by itself (L7).
+     */
     private void requireToStepDown(SimulatedServer leader, Cut cut) {
         boolean hearsNobody = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
         if (hearsNobody && leader.leads() && plan.config().checkQuorum() && needsOthers(leader)) {
@@ -216,7 +232,9 @@ final class Nemesis {
         return leader().orElse(null);
     }
 
-    /** Whoever leads the latest term, as far as there is one who believes so. */
+    /**
+     * The server that considers itself leader in the highest term, if any.
+     */
     Optional<SimulatedServer> leader() {
         SimulatedServer leader = null;
         long term = 0;
@@ -251,7 +269,9 @@ final class Nemesis {
         return servers.get((int) id.value() - 1);
     }
 
-    /** Sometimes pauses a leader after its core admitted a lease read and before the query runs. */
+    /**
+     * Sometimes pauses a leader after its core admitted a lease read and before the query runs.
+     */
     void onLeaseGranted(SimulatedServer leader) {
         if (!ended && plan.faults().contains(Fault.PAUSE) && leasePauses.chance(0.03)) {
             world.tell("nemesis", () -> "pauses " + leader + " during a lease read");
@@ -259,7 +279,9 @@ final class Nemesis {
         }
     }
 
-    /** A server has come to lead. */
+    /**
+     * Called when a server becomes leader.
+     */
     void onLeader(SimulatedServer leader) {
         if (figureEight.isPresent() && !figureEight.get().isOver()) {
             figureEight.get().onLeader(leader);
@@ -272,7 +294,7 @@ final class Nemesis {
         }
         if (!ended && world.nowNanos() < huntUntilNanos) {
             long atLarge = draws.logUniform(SECOND / 10_000, SECOND / 5);
-            if (draws.chance(0.4)) { // whose writes of several terms become one batch
+            if (draws.chance(0.4)) { // so that its writes of several terms form one batch
                 servers.get(draws.nextInt(servers.size())).stall(draws.between(2 * SECOND, 5 * SECOND));
             }
             boolean crashes = draws.nextBoolean();
@@ -291,13 +313,17 @@ final class Nemesis {
         }
     }
 
-    /** The number of another server, unless there is none. */
+    /**
+     * Draws the number of a different server, if there is one.
+     */
     private int another(SimulatedServer than, Draws chance) {
         int drawn = 1 + chance.nextInt(servers.size());
         return drawn == than.number() ? drawn % servers.size() + 1 : drawn;
     }
 
-    /** A server is to crash, as if by chance. */
+    /**
+     * Crashes a server in the same way as a scheduled fault.
+     */
     void crash(SimulatedServer victim, long awayNanos, Draws chance) {
         if (!ended && canHurt(Fault.CRASH, victim)) {
             caretaker.staysDown(victim, awayNanos);
@@ -305,7 +331,9 @@ final class Nemesis {
         }
     }
 
-    /** Whoever is down cannot be taken down, and not every run and every server may be hurt more than it is. */
+    /**
+     * Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss.
+     */
     private boolean canHurt(Fault fault, SimulatedServer victim) {
         boolean wiped = fault == Fault.WIPE;
         boolean waits = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
@@ -317,7 +345,9 @@ final class Nemesis {
                 && (!wiped || soundness.canBeWiped(victim));
     }
 
-    /** What takes a server down, at once or soon. */
+    /**
+     * Injects a fault that takes a server down, now or soon.
+     */
     private void hurt(Strike strike, SimulatedServer victim, Draws chance) {
         caretaker.staysDown(victim, strike.lastsNanos());
         if (!plan.isGentle() && (strike.fault() == Fault.SYNC_FAILURE || strike.fault() == Fault.IO_ERROR)) {
@@ -327,7 +357,7 @@ final class Nemesis {
             case CRASH -> caretaker.crash(victim, CrashModes.any(chance));
             case RESTART -> caretaker.close(victim);
             case POWER_CUT -> {
-                victim.troubles().cutPowerAfterHardState(); // which may take long to come
+                victim.troubles().cutPowerAfterHardState(); // that write may be a long time away
                 switch (chance.nextInt(5)) {
                     case 0 -> victim.troubles().cutPowerInHardState();
                     case 1 -> victim.troubles().cutPowerInLog();

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs the errands of an operator, who asks for changes when they are least convenient, and for what must be refused. */
+/**
+ * Simulates an operator who sends admin requests at the least convenient moments, including requests that must be refused.
+ */
 final class Operator {
 
     private static final long SECOND = 1_000_000_000L;
@@ -23,7 +25,9 @@ final class Operator {
 
     private record Waiting(Errand errand, long untilNanos) {}
 
-    /** Waits for a joint membership at its victim, or at one who has heard of it from there. */
+    /**
+     * A fault that waits until a joint membership takes effect at the victim, or at a server that received it from the victim.
+     */
     private record Blow(int victim, boolean heard, long untilNanos, long soonNanos, Runnable what) {}
 
     private final World world;
@@ -36,11 +40,13 @@ final class Operator {
     private final FollowUps followUps;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Blow> awaitingJoint = new ArrayList<>();
-    private Optional<Errand> illegal = Optional.empty(); // the latest one
+    private Optional<Errand> illegal = Optional.empty(); // the latest illegal action
     private final boolean isGentle;
     private boolean ended;
 
-    /** One who does nothing before it is told to begin. */
+    /**
+     * Creates an operator that is idle until it is started.
+     */
     Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, Roster roster) {
         this.world = world;
         this.nemesis = nemesis;
@@ -66,7 +72,9 @@ final class Operator {
         }
     }
 
-    /** Asks for nothing new; who was asked may still answer. */
+    /**
+     * Stops sending requests. Pending ones may still complete.
+     */
     void end() {
         ended = true;
         followUps.end();
@@ -74,22 +82,28 @@ final class Operator {
         awaitingJoint.clear();
     }
 
-    /** What was found in an answer. */
+    /**
+     * The violation found in the result of a request.
+     */
     Optional<Violation> violation() {
         return inquiries.violation();
     }
 
-    /** Whether one of these servers owes an answer, though its node is still the one that was asked. */
+    /**
+     * Whether a request is pending on the current incarnation of one of these servers.
+     */
     boolean isWaitingFor(List<SimulatedServer> some) {
         return inquiries.areWaitingFor(some);
     }
 
-    /** The run is over: nothing that was refused is there. */
+    /**
+     * Checks at the end of the run that no refused change was appended.
+     */
     void finish() {
         inquiries.finish();
     }
 
-    // --- when ---
+    // --- triggers ---
 
     private void onDue(Errand errand) {
         if (ended) {
@@ -102,17 +116,23 @@ final class Operator {
         }
     }
 
-    /** Somebody has come to lead. */
+    /**
+     * Called when a server becomes leader.
+     */
     void onLeader() {
         onMoment(Moment.NEW_LEADER);
     }
 
-    /** A part of a snapshot is on its way. */
+    /**
+     * Called when a snapshot chunk is sent.
+     */
     void onSnapshotSent() {
         onMoment(Moment.INSTALLING);
     }
 
-    /** The change that somebody was asked for takes a joint membership, which has just come into effect at a server. */
+    /**
+     * Called when the joint membership of a requested change takes effect at a server.
+     */
     void onJoint(SimulatedServer server, boolean leads) {
         for (Blow one : List.copyOf(awaitingJoint)) {
             boolean isIt = one.heard ? !leads && isLeader(one.victim) : one.victim == server.number() && leads;
@@ -126,8 +146,7 @@ final class Operator {
     }
 
     /**
-     * A leader has found out that a voter has forgotten its promises, and takes its vote at its next heartbeat. Who asks for
-     * what must be refused asks until then that those go who remember.
+     * Called when a leader finds that a voter lost its store. The leader demotes that voter at its next heartbeat. Until then, an operator that sends illegal requests tries to remove the intact voters.
      */
     void onStoreLost(SimulatedServer leader, Notice.StoreLost lost) {
         if (illegal.isPresent() && !ended) {
@@ -165,7 +184,7 @@ final class Operator {
         }
     }
 
-    // --- what ---
+    // --- actions ---
 
     private void run(Errand errand) {
         Optional<SimulatedServer> asked =
@@ -222,7 +241,9 @@ final class Operator {
                                 ask(errand, transfer, leader, leader.node().orElseThrow())));
     }
 
-    /** Whoever is to join should be there. */
+    /**
+     * Brings back the servers that are about to join.
+     */
     private void prepare(Request request) {
         Optional<Membership> target = request.target();
         for (SimulatedServer server : servers) {
@@ -232,7 +253,9 @@ final class Operator {
         }
     }
 
-    /** Some who were removed are stopped; the others know nothing of it, perhaps, and shout. */
+    /**
+     * Stops some removed servers. The others may not know that they were removed, and keep campaigning.
+     */
     private void after(Request request) {
         for (SimulatedServer server : servers) {
             boolean removed = request.removes(server.id())
@@ -246,18 +269,20 @@ final class Operator {
         }
     }
 
-    /** Most of those whose change may take a joint membership are struck in it, if it comes to that. */
+    /**
+     * Usually injects a fault during the joint phase, if the change has one.
+     */
     private void then(Errand errand, SimulatedServer asked, Draws chance) {
         Moment moment = errand.moment();
         long soon = chance.between(0, errand.withinNanos());
         long away = chance.between(SECOND, 6 * SECOND);
-        Draws inJoint = new Draws(~errand.chance()); // a decision of its own
+        Draws inJoint = new Draws(~errand.chance()); // a separate random stream
         if (mayBeJoint(errand) && inJoint.chance(0.5) && !isGentle) {
             await(asked, true, 0, () -> nemesis.isolate(asked, away));
         }
         if (moment == Moment.THEN_CUT_OFF) {
             if (chance.chance(0.3)) {
-                nemesis.isolate(asked, away); // before anybody has heard of it
+                nemesis.isolate(asked, away); // before the change is replicated
             } else {
                 strike(errand, asked, soon, () -> nemesis.isolate(asked, away));
             }

@@ -5,7 +5,9 @@ import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Strike;
 import java.util.List;
 
-/** Cuts links between servers, in the shapes that are known to be hard, and mends them again. */
+/**
+ * Partitions the network in shapes that are known to be hard for Raft, and heals it again.
+ */
 final class Partitions {
 
     private static final int FLAPS = 6;
@@ -32,13 +34,17 @@ final class Partitions {
         return cut;
     }
 
-    /** Cuts off a server for so long. */
+    /**
+     * Partitions a server for the given time.
+     */
     void isolate(SimulatedServer victim, long nanos) {
         Cut cut = cutOff(victim);
         world.in(nanos, () -> network.mend(cut));
     }
 
-    /** For so long, a server hears and is heard by one other only. */
+    /**
+     * Leaves the victim connected to only one other server for the given time.
+     */
     void leaveTo(SimulatedServer last, SimulatedServer victim, long nanos) {
         Cut cut = new Cut(Fault.ISOLATION, victim);
         for (SimulatedServer other : servers) {
@@ -50,12 +56,13 @@ final class Partitions {
         hold(cut, nanos);
     }
 
-    /** Mends what was cut. */
     void mend(Cut cut) {
         network.mend(cut);
     }
 
-    /** Cuts off a server until that is mended. */
+    /**
+     * Partitions a server until the returned cut is healed.
+     */
     Cut cutOff(SimulatedServer victim) {
         Cut cut = new Cut(Fault.ISOLATION, victim);
         for (SimulatedServer other : servers) {
@@ -68,7 +75,9 @@ final class Partitions {
         return cut;
     }
 
-    /** Not in peace: who flaps would go on. */
+    /**
+     * Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue.
+     */
     private void hold(Cut cut, long nanos) {
         if (network.isFair()) {
             return;
@@ -91,7 +100,7 @@ final class Partitions {
                     case BRIDGE ->
                         places[i] != 0
                                 && places[j] != 0
-                                && places[i] <= size / 2 != places[j] <= size / 2; // the victim is in place 0
+                                && places[i] <= size / 2 != places[j] <= size / 2; // the victim is at position 0
                     case RING -> Math.abs(places[i] - places[j]) > 1 && Math.abs(places[i] - places[j]) < size - 1;
                     case HOLES -> chance.chance(0.3);
                     default -> i == victim || j == victim;
@@ -104,7 +113,9 @@ final class Partitions {
         return cut;
     }
 
-    /** A place for every server, from 0 on, drawn; the victim's is 0. */
+    /**
+     * Draws a position for every server, counted from 0. The victim's is 0.
+     */
     private static int[] shuffled(int size, int victim, Draws chance) {
         int[] places = new int[size + 1];
         for (int i = 1; i <= size; i++) {

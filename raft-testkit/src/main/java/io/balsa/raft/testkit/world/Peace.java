@@ -20,15 +20,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What follows the chaos, and shows that the cluster is alive. First a core, a drawn set with a quorum in it, has to do
- * without all others, which are dead or cut off: it must elect a leader (L1), serve (L2) and agree (L3). Then, in some runs,
- * nobody may lose the lead for long, though those who are cut off go on to shout (L4). Then all come back, agree, and have
- * answered whoever asked. In the end a server that hears nobody must not depose the leader, and the cluster must do without a
- * minority ({@link MinorityRules}).
+ * The phase after the faults, which checks liveness.
+ *
+ * <p>First a randomly drawn set of servers that contains a quorum, the <i>core</i>, runs while all others are down or partitioned. It must elect a leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then stay in place although the partitioned servers keep campaigning (L4). Next all servers return, converge, and complete every pending request. Finally, a server that receives no messages must not depose the leader, and the cluster must survive the loss of a minority ({@link MinorityRules}).
  */
 final class Peace {
 
-    static final int BOUND = 20; // in longest election timeouts
+    static final int BOUND = 20; // in maximum election timeouts
     private static final long LONGEST_STALL_NANOS = 10_000_000_000L;
     private static final int STABLE = 50;
     private static final int SERVED = 10;
@@ -82,7 +80,9 @@ final class Peace {
         minority.checkAfterRecovery();
     }
 
-    /** What an operator has switched is as it was meant to be. */
+    /**
+     * Restores the settings that the operator changed.
+     */
     private void switchBack() {
         for (SimulatedServer server : run.servers()) {
             server.node().ifPresent(node -> {
@@ -95,9 +95,9 @@ final class Peace {
     }
 
     /**
-     * A quorum of servers that can be counted on, in whatever membership may come to be in effect, of which one can be elected,
-     * and perhaps others; false if there is no such quorum. There is none, either, if a learner has an entry that is not
-     * committed from a server that cannot be counted on any more, and its vote is needed for a membership it does not know.
+     * Chooses the core: intact servers that include an electable one and form a quorum in every membership that may still take effect, and possibly more servers.
+     *
+     * <p>Returns false if there is no such set. That includes the case where a learner holds an uncommitted entry from a server that is no longer intact, and its vote is needed in a membership that it does not know.
      */
     private boolean chooseCore() {
         List<SimulatedServer> others = new ArrayList<>();
@@ -127,13 +127,17 @@ final class Peace {
         return suffices && canElect;
     }
 
-    /** Those of them that belong to the cluster now. */
+    /**
+     * Those of these servers that are current members.
+     */
     private List<SimulatedServer> membersOf(List<SimulatedServer> some) {
         Membership membership = run.roster().committed();
         return some.stream().filter(server -> membership.contains(server.id())).toList();
     }
 
-    /** The others are dead, or they speak and do not hear: only a leader that minds its quorum gives up then. */
+    /**
+     * Stops the servers outside the core, or lets them send but not receive. In the latter case a leader steps down only with CheckQuorum.
+     */
     private void leaveAlone() {
         boolean deaf = mayShout();
         Cut cut = new Cut(deaf ? Fault.DEAFNESS : Fault.SPLIT, core.get(0));
@@ -164,8 +168,7 @@ final class Peace {
     }
 
     /**
-     * Whoever hears nobody would keep the others from an election for ever, without PreVote, if it is more eager to lead than
-     * they are: each gives it its vote, and begins to wait anew.
+     * Whether a server that cannot receive may keep sending. Without PreVote it could block elections forever if it has a higher priority than the others: each grants it a vote and resets its election timer.
      */
     private boolean mayShout() {
         Set<Act> acts = run.plan().upkeep().acts();
@@ -177,7 +180,9 @@ final class Peace {
         require("L1", run.passUntil(() -> leader().isPresent(), boundNanos), "no leader is elected");
     }
 
-    /** A leader whose disk has stalled for too long rightly gives up. */
+    /**
+     * Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long.
+     */
     private void awaitDisks(Collection<SimulatedServer> servers) {
         run.passUntil(() -> servers.stream().noneMatch(SimulatedServer::isStalled), LONGEST_STALL_NANOS);
     }
@@ -186,7 +191,9 @@ final class Peace {
         return run.nemesis().leader().filter(core::contains);
     }
 
-    /** Clients begin anew, and turn to anybody in the core. */
+    /**
+     * Restarts the clients and directs them to the core, which must serve them.
+     */
     private void serve() {
         Answers answers = run.workload().ledger().answers();
         long writes = answers.of(Answers.Kind.ACKNOWLEDGED) + SERVED;
@@ -197,7 +204,9 @@ final class Peace {
         require("L2", served, "the core has a leader and does not serve");
     }
 
-    /** All have applied the same, and hold the same. */
+    /**
+     * Checks that these servers converge on the same applied index and state.
+     */
     private void agree(Supplier<List<SimulatedServer>> all, String who) {
         run.clients().forEach(SimulatedClient::stop);
         boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
@@ -242,8 +251,7 @@ final class Peace {
     }
 
     /**
-     * One server is told again and again that the process of the leader is gone, and all are told so of one that does not lead:
-     * no leader falls for that.
+     * Repeatedly gives one server a false report that the leader's process is gone, and all servers such a report about a follower. The leader must stay in place.
      */
     private void spreadRumours(SimulatedServer leader) {
         Draws chance = Draws.stream(run.plan().seed(), "rumours");
@@ -279,7 +287,9 @@ final class Peace {
         }
     }
 
-    /** Whoever cannot hear goes on to ask for votes, and must not get them. */
+    /**
+     * Checks that the leader stays in place while servers that cannot receive keep requesting votes.
+     */
     private void stayStable(SimulatedServer leader) {
         long term = leader.term();
         requireStable(leader, term, losesLeadership(leader));
@@ -296,8 +306,7 @@ final class Peace {
     }
 
     /**
-     * Whoever asked a node that is alive has been answered, now that all agree: no future is forgotten. A server that was
-     * removed does not hear what it would have to wait for.
+     * Checks that every request to a running node has completed, now that the servers have converged. Removed servers are exempt, because they never learn the outcome.
      */
     private void answerAll() {
         run.clients().forEach(SimulatedClient::stop);
@@ -315,7 +324,9 @@ final class Peace {
         run.clients().forEach(SimulatedClient::start);
     }
 
-    /** The clients rest, so the log of a server that goes deaf stays as good as any, and only its being deaf speaks against it. */
+    /**
+     * Checks that a server that cannot receive does not depose the leader. The clients are idle, so its log stays up to date and is no reason to refuse it a vote.
+     */
     private void stayDespiteWhoeverShouts() {
         run.clients().forEach(SimulatedClient::stop);
         require(

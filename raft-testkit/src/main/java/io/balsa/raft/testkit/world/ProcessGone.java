@@ -1,6 +1,8 @@
 package io.balsa.raft.testkit.world;
 
-/** The process of a thread that was waiting for its disk is gone. */
+/**
+ * Unwinds a thread whose process crashed while it was blocked on its disk.
+ */
 final class ProcessGone extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -13,17 +13,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Something that an operator asks of a node.
- *
- * @param what in words
- * @param ask how
- * @param target the membership that is wanted, if it is a change of that which may succeed
- * @param exact whether what comes of it must be just that: nobody else can have changed it meanwhile
- * @param tag an address that appears nowhere else, if there is one
- * @param refusals why it may be refused, besides what may always be in the way; any reason if empty
+ * An admin request to a node.
+ * @param what a description for the trace
+ * @param ask sends the request
+ * @param target the intended membership, if this is a membership change that may succeed
+ * @param exact whether the result must equal the target, because no concurrent change is possible
+ * @param tag an address that only this request uses, if any
+ * @param refusals the allowed refusals besides the transient ones; empty allows any
  * @param isLegal whether it may succeed
- * @param going who is a member and would be none any more
- * @param stopsWhoGoes whether those are stopped
+ * @param going the members that it removes
+ * @param stopsWhoGoes whether the removed members are stopped
  * @param repeatable the change, if the operator may repeat or withdraw it
  */
 record Request(
@@ -38,7 +37,9 @@ record Request(
         boolean stopsWhoGoes,
         Optional<MembershipChange> repeatable) {
 
-    /** Something that may succeed, and changes no membership. */
+    /**
+     * A request that may succeed and does not change the membership.
+     */
     static Request plain(String what, Function<RaftNode, CompletableFuture<?>> ask) {
         return new Request(
                 what,
@@ -53,7 +54,9 @@ record Request(
                 Optional.empty());
     }
 
-    /** Something that must be refused, for one of these reasons or because something else is in the way. */
+    /**
+     * A request that must be refused, for one of these reasons or a transient one.
+     */
     static Request illegal(String what, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> ask) {
         return new Request(
                 what,
@@ -68,13 +71,17 @@ record Request(
                 Optional.empty());
     }
 
-    /** The same, with an address that must never appear. */
+    /**
+     * Returns a copy with an address that must never appear in a log.
+     */
     Request tagged(String address) {
         return new Request(
                 what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsWhoGoes, repeatable);
     }
 
-    /** Whether this server would be no member any more. */
+    /**
+     * Whether this request removes the given server.
+     */
     boolean removes(NodeId id) {
         return going.contains(id);
     }

@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Draws what an operator asks for on an errand, as far as the cluster can get on with it. */
+/**
+ * Draws the requests of an admin action, limited to those that leave the cluster able to make progress.
+ */
 final class Requests {
 
     private static final int MOST_STEPS = 4;
@@ -42,12 +44,14 @@ final class Requests {
         illegal = new IllegalRequests(servers, config.maxCommandBytes());
     }
 
-    /** What is asked, one after the other; nothing if there is nothing that could be asked for. */
+    /**
+     * Returns the requests in the order of sending; empty if none is possible.
+     */
     List<Request> draw(Errand errand, RaftStatus status, Draws chance) {
         Act act = errand.act();
         if (act == Act.ILLEGAL) {
             List<Request> requests = new ArrayList<>(illegal.draw(errand, status, chance));
-            if (chance.chance(0.3)) { // two at once: the second has to wait its turn
+            if (chance.chance(0.3)) { // two concurrent changes: the second must wait for the first
                 change(Act.SEVERAL, errand, status, chance).ifPresent(requests::add);
                 change(Act.PRIORITIZE, errand, status, chance).ifPresent(requests::add);
             }
@@ -97,7 +101,7 @@ final class Requests {
         return Request.plain("transfer leadership to " + id, node -> node.transferLeadership(id));
     }
 
-    // --- changes of the membership ---
+    // --- membership changes ---
 
     private Optional<Request> change(Act act, Errand errand, RaftStatus status, Draws chance) {
         Wish wish = new Wish(status.membership());
@@ -136,7 +140,9 @@ final class Requests {
                 act == Act.SEVERAL ? Optional.empty() : Optional.of(wish.change())));
     }
 
-    /** An address that nobody has used before. */
+    /**
+     * The unused address that identifies this change, if any.
+     */
     private static Optional<String> tag(Wish wish) {
         for (MembershipChange.Step step : wish.change().steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -163,7 +169,9 @@ final class Requests {
         return acts.get(chance.nextInt(acts.size()));
     }
 
-    /** What every step needs to know. */
+    /**
+     * The context that all steps of one change share.
+     */
     private record Step(int place, NodeId asked, List<String> words) {}
 
     private void step(Act act, Wish wish, Step step, Draws chance) {
@@ -223,7 +231,9 @@ final class Requests {
         });
     }
 
-    /** Any of them; the one that is preferred more often, if it is one of them. */
+    /**
+     * Picks a candidate at random, with a bias towards the preferred one.
+     */
     private static Optional<NodeId> pick(Collection<NodeId> among, Optional<NodeId> preferred, Draws chance) {
         List<NodeId> all = new ArrayList<>(among);
         if (preferred.isPresent() && chance.chance(0.3) && all.contains(preferred.get())) {

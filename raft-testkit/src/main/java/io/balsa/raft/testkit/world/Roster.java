@@ -27,17 +27,20 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Who belongs to the cluster, as somebody knows who sees all logs: the membership that is committed, and those after it that
- * may come to be in effect.
+ * Tracks the membership with a view of all logs: the committed membership, and the later ones that may still take effect.
  */
 final class Roster {
 
-    /** A membership and where it stands. */
+    /**
+     * A membership and its log index.
+     */
     record Placed(long index, Membership membership) {}
 
     private record Written(long number, Placed inEffect, long lastIndex) {}
 
-    /** What stands in the log of one server. */
+    /**
+     * The memberships in one server's log.
+     */
     private static final class Log {
         private final NavigableMap<Long, Membership> memberships = new TreeMap<>();
         private final Deque<Written> unsynced = new ArrayDeque<>();
@@ -46,10 +49,11 @@ final class Roster {
     }
 
     private final Map<NodeId, Log> logs = new LinkedHashMap<>();
-    private final SortedMap<Long, List<Membership>> uncommitted = new TreeMap<>(); // every one that was ever appended
+    private final SortedMap<Long, List<Membership>> uncommitted =
+            new TreeMap<>(); // every uncommitted membership ever appended
     private final NavigableMap<Long, Membership> committed = new TreeMap<>();
     private Supplier<List<Membership>> intended = List::of;
-    private final Set<String> addresses = new TreeSet<>(); // that were ever appended
+    private final Set<String> addresses = new TreeSet<>(); // every address ever appended
     private final SortedMap<NodeId, Long> ledTerms = new TreeMap<>();
     private long commitIndex;
 
@@ -61,9 +65,11 @@ final class Roster {
         return logs.computeIfAbsent(id, absent -> new Log());
     }
 
-    // --- what happens ---
+    // --- events ---
 
-    /** A server has started, with this on its disk. */
+    /**
+     * Called when a server has started with this stored state.
+     */
     void onStart(NodeId id, StoredState stored) {
         Log log = log(id);
         log.memberships.clear();
@@ -77,12 +83,16 @@ final class Roster {
         log.hasEntries = stored.last().index() > 0;
     }
 
-    /** Its process is gone. */
+    /**
+     * Called when a server's process has ended.
+     */
     void onGone(NodeId id) {
         log(id).unsynced.clear();
     }
 
-    /** Its disk is empty. */
+    /**
+     * Called when a server's disk was wiped.
+     */
     void onWiped(NodeId id) {
         logs.remove(id);
     }
@@ -92,7 +102,9 @@ final class Roster {
                 .map(entry -> new Placed(entry.getKey(), entry.getValue()));
     }
 
-    /** A server wants this done. */
+    /**
+     * Called when a server's core has produced a Ready.
+     */
     void onReady(NodeId id, RaftCore core, Ready ready) {
         Log log = log(id);
         for (EntryRun run : ready.entries()) {
@@ -148,7 +160,9 @@ final class Roster {
         }
     }
 
-    /** A server's disk has everything that its Readies up to this number wanted to be written. */
+    /**
+     * Called when a server's Readies up to this number are durable.
+     */
     void onDurable(NodeId id, long number) {
         Log log = log(id);
         while (!log.unsynced.isEmpty() && log.unsynced.peek().number <= number) {
@@ -158,29 +172,39 @@ final class Roster {
         }
     }
 
-    /** Says who knows which memberships were asked for and may come to be appended. */
+    /**
+     * Sets the source of the requested memberships that may still be appended.
+     */
     void intended(Supplier<List<Membership>> targets) {
         intended = targets;
     }
 
-    // --- what is known ---
+    // --- queries ---
 
-    /** The latest membership that is committed. */
+    /**
+     * The latest committed membership.
+     */
     Membership committed() {
         return committed.lastEntry().getValue();
     }
 
-    /** Where it stands. */
+    /**
+     * The log index of the latest committed membership.
+     */
     long committedIndex() {
         return committed.lastKey();
     }
 
-    /** Whether this was ever committed. */
+    /**
+     * Whether this membership was ever committed.
+     */
     boolean wasCommitted(Membership membership) {
         return committed.containsValue(membership);
     }
 
-    /** Whether this was committed at this index or a later one. */
+    /**
+     * Whether this membership was committed at this index or a later one.
+     */
     boolean wasCommittedSince(Membership membership, long index) {
         return committed.tailMap(index, true).containsValue(membership);
     }
@@ -190,7 +214,9 @@ final class Roster {
         return committed.floorEntry(index).getValue();
     }
 
-    /** The one that is committed, and all that may yet come to be in effect after it. */
+    /**
+     * The committed membership, and all that may still take effect after it.
+     */
     List<Membership> possible() {
         List<Membership> possible = new ArrayList<>();
         possible.add(committed());
@@ -202,7 +228,9 @@ final class Roster {
         return possible;
     }
 
-    /** A leader gives those who have lost their disks, and so their votes, the votes back of its own accord, one by one. */
+    /**
+     * Adds the memberships that arise as the leader automatically promotes, one by one, the voters that it demoted for a lost disk.
+     */
     private List<Membership> withVotesGivenBack(Membership membership) {
         List<Membership> all = new ArrayList<>(List.of(membership));
         for (NodeId id : membership.learners()) {
@@ -222,12 +250,16 @@ final class Roster {
         return new Membership(membership.members(), voters, new TreeSet<>(), learners);
     }
 
-    /** Whether a server belongs to any of those. */
+    /**
+     * Whether a server is in any {@linkplain #possible possible} membership.
+     */
     boolean mayBelong(NodeId id) {
         return possible().stream().anyMatch(membership -> membership.contains(id));
     }
 
-    /** Whether a membership with this address ever stood in a log. */
+    /**
+     * Whether a membership with this address was ever appended to a log.
+     */
     boolean hasAppended(String address) {
         return addresses.contains(address);
     }
@@ -237,15 +269,16 @@ final class Roster {
         return ledTerms.getOrDefault(id, 0L);
     }
 
-    /** Whether the log of a server has never had an entry, since its disk was empty. */
+    /**
+     * Whether a server has appended no entry since its disk was last empty.
+     */
     boolean isBlank(NodeId id) {
         Log log = logs.get(id);
         return log == null || !log.hasEntries;
     }
 
     /**
-     * Whether no server could be elected by the vote that this one would give away a second time if it had forgotten the
-     * first: all who may ask for it know its store by what is committed on their disks.
+     * Whether every possible candidate has this server's store id in a membership committed on its disk. If so, a second vote that the server casts after losing its disk cannot elect a leader.
      */
     boolean isKnownToAll(NodeId id) {
         for (var entry : logs.entrySet()) {

@@ -38,7 +38,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     private final SafetyOracle oracle;
     private final CoverageWatch counters;
     private final Coverage coverage;
-    private final long[] latest; // by link: the number of the message that was sent last, of those that arrived
+    private final long[] latest; // by link: the highest sequence number delivered
     private final Telling telling;
     private final Mends mends;
     private final Roster roster;

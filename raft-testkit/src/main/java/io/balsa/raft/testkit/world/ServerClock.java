@@ -12,7 +12,7 @@ final class ServerClock implements Clock {
     private final int ppm;
 
     /**
-     * A clock that is too fast by this many millionths.
+     * Creates a clock that runs fast by {@code ppm} parts per million.
      */
     ServerClock(World world, long originNanos, int ppm) {
         this.world = world;

@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The troubles of a server's disk: what is armed happens once, to the next operation it fits. */
+/**
+ * Injects faults into a server's disk. An armed fault fires once, at the next matching operation.
+ */
 final class ServerDisk implements SimulatedDisk.Faults {
 
     private final Draws draws;
     private boolean syncFails;
-    private int operationsToError; // 0: none is going to fail
-    private int operationsToCut; // 0: the power stays
+    private int operationsToError; // 0 if no error is armed
+    private int operationsToCut; // 0 if no power cut is armed
     private boolean cutsInHardState;
     private boolean cutsInLog;
     private boolean cutsAfterHardState;
@@ -22,7 +24,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
     private boolean powerless;
     private boolean hit;
     private boolean suspended;
-    private int publicationsToCut; // 0: none is interrupted
+    private int publicationsToCut; // 0 if no power cut is armed
     private boolean renamedSnapshot;
     private SimulatedDatabase.@Nullable Step cutStep;
     private boolean syncHasFailed;
@@ -48,42 +50,58 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return receptionHasFailed;
     }
 
-    /** The operation after so many fails. */
+    /**
+     * Arms an I/O error after this many operations.
+     */
     void failAfter(int operations) {
         operationsToError = operations;
     }
 
-    /** The power goes at the operation after so many. */
+    /**
+     * Arms a power cut after this many operations.
+     */
     void cutPowerAfter(int operations) {
         operationsToCut = operations;
     }
 
-    /** Whether the power went, so that the machine is about to crash. */
+    /**
+     * Whether the power was cut, so that the machine is about to crash.
+     */
     boolean isPowerless() {
         return powerless;
     }
 
-    /** The power goes when term and vote are written and what belongs to them is not. */
+    /**
+     * Arms a power cut between the write of the term and vote and the write of the entries of the same batch.
+     */
     void cutPowerAfterHardState() {
         cutsAfterHardState = true;
     }
 
-    /** The power goes while term and vote are being written. */
+    /**
+     * Arms a power cut during a write of the term and vote.
+     */
     void cutPowerInHardState() {
         cutsInHardState = true;
     }
 
-    /** The power goes while entries are being written. */
+    /**
+     * Arms a power cut during a write of entries.
+     */
     void cutPowerInLog() {
         cutsInLog = true;
     }
 
-    /** The power goes in the directory sync that publishes the nth snapshot from now. */
+    /**
+     * Arms a power cut in the directory sync that publishes the nth snapshot from now.
+     */
     void cutPowerInPublication(int nth) {
         publicationsToCut = nth;
     }
 
-    /** The power goes when the database reaches this step. */
+    /**
+     * Arms a power cut for when the database reaches this step.
+     */
     void cutPowerAt(SimulatedDatabase.Step step) {
         cutStep = step;
     }
@@ -98,7 +116,9 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return true;
     }
 
-    /** Nothing is going to happen to it; what has happened stays. */
+    /**
+     * Disarms pending faults. Those that have fired keep their effect.
+     */
     void calm() {
         publicationsToCut = 0;
         cutStep = null;
@@ -110,7 +130,9 @@ final class ServerDisk implements SimulatedDisk.Faults {
         cutsAfterHardState = false;
     }
 
-    /** The process is another. */
+    /**
+     * Resets the state that belongs to one process.
+     */
     void restarted() {
         hit = false;
         syncHasFailed = false;
@@ -120,17 +142,23 @@ final class ServerDisk implements SimulatedDisk.Faults {
         wroteHardState = false;
     }
 
-    /** What was written since the last time this was called belonged together. */
+    /**
+     * Marks the end of a batch of writes.
+     */
     void onSynced() {
         wroteHardState = false;
     }
 
-    /** Whether the process has met a trouble in this life, so that its node may stop. */
+    /**
+     * Whether a fault has fired in this incarnation, so that the node may stop.
+     */
     boolean hasHit() {
         return hit;
     }
 
-    /** Whether the power went after term and vote were written, and before the entries that came with them. */
+    /**
+     * Whether the power was cut after the term and vote were written and before the entries of the same batch.
+     */
     boolean wentBetweenWrites() {
         return betweenWrites;
     }
@@ -202,7 +230,9 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return file.startsWith("log-");
     }
 
-    /** Now and then not all at once. */
+    /**
+     * Occasionally makes a read or write short.
+     */
     @Override
     public int atMost(Operation operation, String file, int bytes) {
         return bytes > 1 && draws.chance(0.02) ? 1 + draws.nextInt(bytes) : bytes;

@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A client that does one thing after the other, each on a server that chance picks. */
+/**
+ * A client that sends one request at a time, each to a random server.
+ */
 final class SimulatedClient {
 
     private static final long PATIENCE_NANOS = 3_000_000_000L;
-    private static final long CROWDS = 1_000_000_000L; // far from the numbers of its steps
+    private static final long CROWDS = 1_000_000_000L; // keeps the numbers of flood requests apart from those of steps
 
     private record Unanswered(SimulatedServer server, RaftNode node) {
 
@@ -29,7 +31,7 @@ final class SimulatedClient {
     private final Workload workload;
     private final List<SimulatedServer> servers;
     private final int number;
-    private List<SimulatedServer> asked; // whom it turns to
+    private List<SimulatedServer> asked; // the servers that it sends to
     private final List<Unanswered> unanswered = new ArrayList<>();
     private long steps;
     private long crowds;
@@ -46,38 +48,52 @@ final class SimulatedClient {
         this.number = number;
     }
 
-    /** Begins to work, or goes on with it. */
+    /**
+     * Starts or resumes sending requests.
+     */
     void start() {
         stopped = false;
         next();
     }
 
-    /** Begins nothing new. */
+    /**
+     * Stops sending new requests.
+     */
     void stop() {
         stopped = true;
     }
 
-    /** There is peace: see {@link Decisions#FIRST_STEP_OF_PEACE}. */
+    /**
+     * Enters the liveness phase: see {@link Decisions#FIRST_STEP_OF_PEACE}.
+     */
     void peace() {
         steps = Decisions.FIRST_STEP_OF_PEACE - 1;
     }
 
-    /** From now on it turns to these only: whoever is cut off for good would keep it waiting for good. */
+    /**
+     * Sends only to these servers from now on. A permanently partitioned server would never reply.
+     */
     void turnTo(List<SimulatedServer> some) {
         asked = List.copyOf(some);
     }
 
-    /** From now on it turns to anybody. */
+    /**
+     * Sends to any server from now on.
+     */
     void turnToAll() {
         asked = servers;
     }
 
-    /** Whether one of these servers, whose node is still the one that was asked, owes it an answer. */
+    /**
+     * Whether a request is pending on the current incarnation of one of these servers.
+     */
     boolean isWaitingFor(List<SimulatedServer> some) {
         return unanswered.stream().anyMatch(question -> question.isDue() && some.contains(question.server));
     }
 
-    /** Has much to ask of this server, besides what it does anyway. */
+    /**
+     * Floods this server with requests, in addition to the regular steps.
+     */
     void crowd(SimulatedServer server, Draws chance) {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
@@ -110,7 +126,7 @@ final class SimulatedClient {
             goOn(mine);
             return;
         }
-        // Whoever gets no answer, because the server is gone, goes on after a while.
+        // The server may crash and never reply, so continue after a timeout.
         world.in(PATIENCE_NANOS, () -> goOn(mine));
         Unanswered question = new Unanswered(server, node.get());
         unanswered.removeIf(earlier -> !earlier.isDue());
@@ -121,7 +137,9 @@ final class SimulatedClient {
         }));
     }
 
-    /** Often one that believes that it leads, though it may have been deposed. */
+    /**
+     * Picks the server for a step: often one that considers itself leader, although it may be deposed.
+     */
     private SimulatedServer serverFor(ClientStep step, Draws chance) {
         int drawn = step.server() - 1;
         if (chance.nextBoolean()) {

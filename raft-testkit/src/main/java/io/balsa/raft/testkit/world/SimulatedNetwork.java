@@ -26,42 +26,50 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries frames between simulated servers, and does to them what a network does: loses, repeats, delays and reorders them,
- * and cuts links, in one direction or both. Servers are named by their numbers, from 1.
+ * Carries frames between simulated servers. It loses, duplicates, delays and reorders them, and cuts links in one or both directions. Servers are numbered from 1.
  */
 final class SimulatedNetwork {
 
-    /** Sees every message. */
+    /**
+     * Observes every message.
+     */
     interface Watcher {
 
         /**
-         * This is about to arrive.
-         *
-         * @param sentNumber counts the messages of a link in the order in which they were sent
+         * The message is about to be delivered.
+         * @param sentNumber its position in the link's sending order
          */
         default void onDelivered(Message message, int link, long sentNumber) {}
 
-        /** This was lost by chance. */
+        /**
+         * The message was dropped at random.
+         */
         default void onLost(Message message) {}
 
-        /** This is about to arrive once more. */
+        /**
+         * A duplicate of the message is about to be delivered.
+         */
         default void onRepeated(Message message) {}
 
-        /** A cut stops this. */
+        /**
+         * A cut dropped the message.
+         */
         default void onStopped(Message message) {}
 
-        /** This is the first message that a cut stops. */
+        /**
+         * This cut has dropped its first message.
+         */
         default void onFirstStopped(Cut cut) {}
     }
 
     private static final String SCHEME = "simulated:";
     private static final Pattern ADDRESS = Pattern.compile(SCHEME + "\\d{1,9}(/.*)?");
     private static final int MAX_SERVERS = 256;
-    private static final int KIND_AT = 1; // in every encoded message
+    private static final int KIND_AT = 1; // offset in every encoded message
     private static final int KINDS = 32;
-    private static final int OTHER_GROUP = 0; // no kind of message: a frame of a group other than 0
-    private static final int END_OF_PROCESS = 15; // no kind of message: what a system tells of a process that has ended
-    private static final int BESIDE_RAFT = 64; // the first kind of message that is not Raft's, see NodeMessage
+    private static final int OTHER_GROUP = 0; // pseudo kind: a frame of a group other than 0
+    private static final int END_OF_PROCESS = 15; // pseudo kind: the operating system's notice that a process has ended
+    private static final int BESIDE_RAFT = 64; // the first kind that is not a Raft message; see NodeMessage
 
     private final World world;
     private final Fates fates;
@@ -70,9 +78,9 @@ final class SimulatedNetwork {
     private final long[] @Nullable [] sent; // by link and kind
     private final long[] lastArrival; // by link
     private final long[] numbered; // by link
-    private final long[] beforePeace; // of each link, the last number before there was peace
+    private final long[] beforePeace; // by link: the last sequence number before the faults ended
     private final long[] cloggedUntil; // by link
-    private final @Nullable String[] onlyAddresses; // by server; null while it listens at all its places
+    private final @Nullable String[] onlyAddresses; // by server; null while it listens on all its addresses
     private final @Nullable ByteBuffer[] lastFrames; // by link
     private final List<Cut> cuts = new ArrayList<>();
     private final boolean inOrder;
@@ -100,7 +108,9 @@ final class SimulatedNetwork {
         return from * MAX_SERVERS + to;
     }
 
-    /** Where a server is reached; it listens at all its places until it is {@linkplain #move moved}. */
+    /**
+     * One of a server's addresses. It listens on all of them until it is {@linkplain #move moved}.
+     */
     static String address(int server, int place) {
         return SCHEME + server + "/" + place;
     }
@@ -133,29 +143,36 @@ final class SimulatedNetwork {
         deliver(link, null, payload.put(stamp).put(body).flip(), message, 0);
     }
 
-    /** Lets nothing pass through these links, until they are mended. */
+    /**
+     * Drops all messages on these links until the cut is healed.
+     */
     void cut(Cut cut) {
         cuts.add(cut);
     }
 
-    /** Mends what this cut has cut. */
+    /**
+     * Heals the links of this cut.
+     */
     void mend(Cut cut) {
         cuts.remove(cut);
     }
 
-    /** Whether this cut is still there. */
+    /**
+     * Whether this cut is still in effect.
+     */
     boolean isThere(Cut cut) {
         return cuts.contains(cut);
     }
 
-    /** Holds up everything on this link for so long. */
+    /**
+     * Delays all messages on this link for the given time.
+     */
     void clog(int link, long nanos) {
         cloggedUntil[link] = Math.max(cloggedUntil[link], world.nowNanos() + nanos);
     }
 
     /**
-     * From now on nothing is lost, repeated or held up, and no link is cut. What is still on its way arrives, except for
-     * requests to take over: however late, one of the current term deposes the leader, and rightly so (thesis, section 3.10).
+     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for leadership transfer requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
      */
     void calm() {
         if (!fair) {
@@ -171,7 +188,9 @@ final class SimulatedNetwork {
         return highestDelayedTerm;
     }
 
-    /** Whether there is peace. */
+    /**
+     * Whether the network's faults have ended.
+     */
     boolean isFair() {
         return fair;
     }
@@ -181,12 +200,16 @@ final class SimulatedNetwork {
         return new End();
     }
 
-    /** Whoever this server's process was does not hear anything any more. */
+    /**
+     * Stops delivering to this server's current process.
+     */
     void unplug(int server) {
         ends[server] = null;
     }
 
-    /** Tells a server falsely that another cannot be reached. */
+    /**
+     * Falsely reports to a server that a peer is unreachable.
+     */
     void alarm(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
@@ -194,7 +217,9 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Tells a server falsely that the process of another is gone. */
+    /**
+     * Falsely reports to a server that a peer's process is gone.
+     */
     void bury(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
@@ -203,8 +228,7 @@ final class SimulatedNetwork {
     }
 
     /**
-     * The process of a server has ended, and its machine runs on: it ends the connections and refuses others. Who is not cut
-     * off from it notices, unless the server is back by then.
+     * Simulates a machine whose server process has ended: it closes its connections and refuses new ones. Peers that can reach it notice, unless the server restarts first.
      */
     void refuseFor(int server) {
         for (int other = 1; other < ends.length; other++) {

@@ -38,25 +38,30 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedServer {
 
     /**
-     * A server did not start.
-     *
-     * @param cause what its storage has thrown
-     * @param inTrouble whether its disk was in such trouble that it could not
+     * A failed start.
+     * @param cause the storage's exception
+     * @param inTrouble whether an injected disk fault explains it
      */
     record Refusal(StorageException cause, boolean inTrouble) {
 
-        /** In words. */
+        /**
+         * A description for the trace.
+         */
         String reason() {
             return cause.toString();
         }
 
-        /** Whether it has found its log damaged. */
+        /**
+         * Whether the cause is a corrupt log.
+         */
         boolean isOfLog() {
             return cause instanceof CorruptionException damage && damage.index() > 0;
         }
     }
 
-    /** What all servers of a cluster have in common. */
+    /**
+     * The settings and collaborators that all servers of a cluster share.
+     */
     record Setup(
             World world,
             SimulatedNetwork network,
@@ -68,8 +73,8 @@ final class SimulatedServer {
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
 
-    private static final long SCRUBBED_BYTES = 64 * 1024; // in a second
-    private static final String NO_SPACE = "No space left on device"; // says the disk
+    private static final long SCRUBBED_BYTES = 64 * 1024; // per second
+    private static final String NO_SPACE = "No space left on device"; // the disk's error message
 
     private final Setup setup;
     private final int number;
@@ -79,7 +84,7 @@ final class SimulatedServer {
     private final Draws draws;
     private final ServerDatabase database;
     private SimulatedDisk disk;
-    private Membership founding; // that it is started with, whatever its disk says
+    private Membership founding; // passed at every start, whatever the disk holds
     private @Nullable NodeRuntime node;
     private @Nullable WorldScheduler agents;
     private @Nullable StateMachine machine;
@@ -117,7 +122,6 @@ final class SimulatedServer {
         return number;
     }
 
-    /** Who it is. */
     NodeId id() {
         return id;
     }
@@ -132,26 +136,31 @@ final class SimulatedServer {
         return clock.nanoTime();
     }
 
-    /** Which store is on its disk; 0 as long as there is none. */
+    /**
+     * The id of the store on its disk; 0 until there is one.
+     */
     long storeId() {
         return storeId;
     }
 
-    /** Whether its first disk is gone. */
+    /**
+     * Whether its disk was ever wiped.
+     */
     boolean wasWiped() {
         return disks > 1;
     }
 
-    /** The membership in effect there; empty if it is not up. */
+    /**
+     * The membership in effect on this server; empty while it is down.
+     */
     Optional<Membership> membership() {
         return node().map(running -> running.status().membership());
     }
 
     /**
-     * Its disk is another one, which is empty. Only while it is down.
-     *
-     * @param joins whether it is told to join; who never was one of the founders is, anyway
-     * @param greeting the members that greet it
+     * Replaces the disk with an empty one. The server must be down.
+     * @param joins whether it restarts as a joining node; a server outside the initial membership always does
+     * @param greeting the members from which its seeds are chosen
      */
     void wipe(boolean joins, Membership greeting) {
         disks++;
@@ -171,7 +180,9 @@ final class SimulatedServer {
         return chance.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(chance.nextInt(voters.size()))));
     }
 
-    /** Its disk has lost durable data. */
+    /**
+     * Corrupts durable data on its disk.
+     */
     void rot(Draws chance) {
         setup.watcher.onDamaged(this);
         disk.rotWritten(chance);
@@ -228,13 +239,17 @@ final class SimulatedServer {
         return failed ? Optional.empty() : Optional.ofNullable(node);
     }
 
-    /** Whether it is up and believes that it leads. */
+    /**
+     * Whether it is up and considers itself leader.
+     */
     boolean leads() {
         NodeRuntime running = node;
         return running != null && !failed && running.status().isLeader();
     }
 
-    /** In which term it is; 0 if it is not up. */
+    /**
+     * Its current term; 0 while it is down.
+     */
     long term() {
         return node().map(running -> running.status().term()).orElse(0L);
     }
@@ -254,7 +269,9 @@ final class SimulatedServer {
         return starting;
     }
 
-    /** Whether the process is there, failed or not. */
+    /**
+     * Whether the process is running, even if its node has failed.
+     */
     boolean isUp() {
         return node != null;
     }
@@ -264,7 +281,9 @@ final class SimulatedServer {
         return troubles.isPowerless();
     }
 
-    /** Whether its disk is in such trouble that its node may not start for this reason. */
+    /**
+     * Whether an injected disk fault justifies a start that fails with this cause.
+     */
     private boolean mayRefuse(Throwable cause) {
         return troubles.hasHit() || lacksRoom(cause);
     }
@@ -285,8 +304,7 @@ final class SimulatedServer {
 
     /**
      * Starts the process.
-     *
-     * @return why it could not, if it could not
+     * @return the reason if the start failed
      */
     Optional<Refusal> start() {
         failed = false;
@@ -382,7 +400,7 @@ final class SimulatedServer {
     }
 
     /**
-     * A sync takes its time, and now and then others go on meanwhile: only the thread that writes the log waits.
+     * Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks.
      */
     void whileDiskSyncs() {
         NodeRuntime mine = node;
@@ -404,12 +422,16 @@ final class SimulatedServer {
         }
     }
 
-    /** Whether its disk does not answer for a while. Nothing can cut that short. */
+    /**
+     * Whether its disk is stalled. A stall cannot be ended early.
+     */
     boolean isStalled() {
         return setup.world.nowNanos() < stalledUntilNanos;
     }
 
-    /** Whether a thread of it waits for the disk. */
+    /**
+     * Whether one of its threads is blocked on the disk.
+     */
     boolean isSyncing() {
         return syncing;
     }
@@ -439,7 +461,9 @@ final class SimulatedServer {
         frozenUntilNanos = Math.max(frozenUntilNanos, setup.world.nowNanos() + nanos);
     }
 
-    /** Lets the next use of the disk take so long, or the next sync, while which others go on. */
+    /**
+     * Stalls the next disk access for the given time, or the next sync, during which other events run.
+     */
     void stall(long nanos) {
         if (draws.nextBoolean()) {
             stallNanos = nanos;
@@ -478,7 +502,9 @@ final class SimulatedServer {
 
     private final class OwnHost implements WorldScheduler.Host {
 
-        /** Those that use the disk take longer. */
+        /**
+         * Draws the length of a duty cycle. Agents that use the disk take longer.
+         */
         @Override
         public long cycleNanos(Agent agent) {
             return switch (agent.name()) {

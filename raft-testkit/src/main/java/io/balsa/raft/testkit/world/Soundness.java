@@ -8,18 +8,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which servers can be counted on: those whose disks still hold what they have promised. A cluster must get on while a
- * quorum can be; whoever damages it asks here first.
+ * Tracks which servers are <i>intact</i>: their disks still hold everything that they acknowledged. The cluster must make progress while a quorum is intact, so fault injectors check here before they destroy data.
  */
 final class Soundness {
 
     private final Roster roster;
     private final Membership founding;
     private final List<SimulatedServer> servers;
-    private final Predicate<NodeId> mending; // servers that have found out what they lost, and were not given it back
-    private final BitSet damaged =
-            new BitSet(); // servers whose disk has lost what it had promised, and nobody has looked
-    private final BitSet ruined = new BitSet(); // of those, who has said so and will not start again
+    private final Predicate<NodeId> mending; // servers that detected a loss and are not yet repaired
+    private final BitSet damaged = new BitSet(); // servers that lost durable data and have not restarted since
+    private final BitSet ruined = new BitSet(); // those of them that refused to start
     private final BitSet lostData = new BitSet(); // at any time in the run
 
     Soundness(Roster roster, Membership founding, List<SimulatedServer> servers, Predicate<NodeId> mending) {
@@ -29,36 +27,48 @@ final class Soundness {
         this.servers = servers;
     }
 
-    // --- what was done to disks ---
+    // --- disk events ---
 
-    /** Its disk has lost what it had promised to keep. */
+    /**
+     * Records that a server's disk lost durable data.
+     */
     void spoil(SimulatedServer server) {
         damaged.set(server.number());
         lostData.set(server.number());
     }
 
-    /** It has said so, and will not start again. */
+    /**
+     * Records that a server reported its loss and will not start again.
+     */
     void ruin(SimulatedServer server) {
         ruined.set(server.number());
     }
 
-    /** It has read its disk, and knows what is left. */
+    /**
+     * Records that a server has recovered its storage and knows what is left.
+     */
     void started(SimulatedServer server) {
         damaged.clear(server.number());
     }
 
-    /** Its disk is a new one. */
+    /**
+     * Records that a server has a new disk.
+     */
     void renew(SimulatedServer server) {
         damaged.clear(server.number());
         ruined.clear(server.number());
     }
 
-    /** Whether its disk has lost something, and it has not read it since. */
+    /**
+     * Whether a server lost data and has not restarted since.
+     */
     boolean isDamaged(SimulatedServer server) {
         return damaged.get(server.number());
     }
 
-    /** Whether the disk of this server has lost what it had promised to keep, and nobody has given it back. */
+    /**
+     * Whether a server lost durable data that has not been repaired.
+     */
     boolean isSpoilt(SimulatedServer server) {
         return isDamaged(server) || mending.test(server.id());
     }
@@ -72,16 +82,20 @@ final class Soundness {
         return ruined.get(server.number());
     }
 
-    // --- who can be counted on ---
+    // --- queries ---
 
-    /** Whether what this server says counts, and can be relied upon, in this membership. */
+    /**
+     * Whether this server is intact and its vote counts in this membership.
+     */
     boolean isSound(SimulatedServer server, Membership membership) {
         long known = membership.storeOf(server.id());
         boolean sameStore = known == 0 || server.storeId() == 0 || known == server.storeId();
         return !isSpoilt(server) && sameStore && !(server.storeId() == 0 && server.wasWiped());
     }
 
-    /** Whether the servers for which this holds, of those that are sound, can decide in a membership. */
+    /**
+     * Whether the intact servers that match the predicate form a quorum of this membership.
+     */
     boolean isQuorum(Membership membership, Predicate<SimulatedServer> counted) {
         Predicate<NodeId> votes = id -> {
             SimulatedServer server = servers.get((int) id.value() - 1);
@@ -99,7 +113,9 @@ final class Soundness {
         return count > voters.size() / 2;
     }
 
-    /** Whether they can in every membership that may come to be in effect. */
+    /**
+     * Whether they form a quorum of every membership that may still take effect.
+     */
     boolean isQuorumOfAll(Predicate<SimulatedServer> counted) {
         for (Membership membership : roster.possible()) {
             if (!isQuorum(membership, counted)) {
@@ -109,14 +125,15 @@ final class Soundness {
         return true;
     }
 
-    /** Whether the cluster can get on without what is on this server's disk. */
+    /**
+     * Whether the cluster can make progress without this server's data.
+     */
     boolean canLose(SimulatedServer server) {
         return isSpoilt(server) || isQuorumOfAll(other -> !other.equals(server));
     }
 
     /**
-     * Whether a server may lose its disk and come back: the cluster can get on without it and recognises it, and it finds too
-     * few others that remember nothing to found the cluster once more.
+     * Whether a server may restart with an empty disk. The cluster must make progress without it and detect the new store, and too few other servers may be empty to bootstrap the cluster again.
      */
     boolean canBeWiped(SimulatedServer server) {
         int blank = 0;
@@ -129,7 +146,9 @@ final class Soundness {
                 && isQuorumOfAll(other -> !other.equals(server));
     }
 
-    /** Where its store is not known, it would get a vote at once, and give it away anew. */
+    /**
+     * A server whose store id is unknown would count as a voter at once, and could vote twice in a term.
+     */
     private boolean isUnknownToAny(SimulatedServer server) {
         for (Membership membership : roster.possible()) {
             if (membership.isVoter(server.id()) && membership.storeOf(server.id()) == 0) {
@@ -139,12 +158,16 @@ final class Soundness {
         return !roster.isKnownToAll(server.id());
     }
 
-    /** Whether the cluster could get on with this membership. */
+    /**
+     * Whether the cluster could make progress with this membership.
+     */
     boolean canBecome(Membership target) {
         return isQuorum(target, server -> true);
     }
 
-    /** Whether so many of the voters are down that no more may be, in what must go on working all the time. */
+    /**
+     * Whether no more voters may go down in a run that requires continuous progress.
+     */
     boolean isEnoughDown() {
         for (Membership membership : roster.possible()) {
             long down = servers.stream()

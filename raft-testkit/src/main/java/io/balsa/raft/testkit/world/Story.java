@@ -3,32 +3,50 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.message.Message;
 import java.util.Locale;
 
-/** Takes down what happens, so that a person can read it. */
+/**
+ * Receives the human-readable trace of a run.
+ */
 @FunctionalInterface
 public interface Story {
 
-    /** Something happened to somebody. */
+    /**
+     * Records an event of a server or another actor.
+     */
     void tell(long nanos, String who, String what);
 
-    /** It as a line of text. */
+    /**
+     * Formats an event as a line of text.
+     */
     static String line(long nanos, String who, String what) {
         return String.format(Locale.ROOT, "%12.6f  %-10s %s", nanos / 1e9, who, what);
     }
 
-    /** What becomes of a message. */
+    /**
+     * The kinds of message events.
+     */
     enum Passage {
-        /** A server says it. */
+        /**
+         * A server sends the message.
+         */
         SENT,
-        /** A server hears it. */
+        /**
+         * A server receives it.
+         */
         DELIVERED,
-        /** The network loses it, by chance. */
+        /**
+         * The network drops it at random.
+         */
         LOST,
         /** The network will deliver it twice. */
         REPEATED,
-        /** A cut link stops it. */
+        /**
+         * A cut link drops it.
+         */
         STOPPED
     }
 
-    /** Something became of a message. There are many: most stories leave them out. */
+    /**
+     * Records a message event. These are numerous, so most traces ignore them.
+     */
     default void tell(long nanos, Passage passage, Message message) {}
 }

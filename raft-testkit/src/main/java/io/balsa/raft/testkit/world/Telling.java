@@ -9,11 +9,13 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StoredState;
 
-/** Tells what a node does in words that a person understands. Asked only if somebody reads the story. */
+/**
+ * Describes the actions of nodes in the trace. Used only when a trace is recorded.
+ */
 final class Telling {
 
     private final World world;
-    private final long[] committed; // by server, as far as it was told
+    private final long[] committed; // by server: the last commit index written to the trace
 
     Telling(World world, int servers) {
         this.world = world;
@@ -63,7 +65,9 @@ final class Telling {
         }
     }
 
-    /** A membership, as far as it matters who decides. */
+    /**
+     * Formats the parts of a membership that affect quorums.
+     */
     static String words(Membership membership) {
         return membership.voters()
                 + (membership.isJoint() ? " instead of " + membership.outgoingVoters() : "")

@@ -13,7 +13,9 @@ import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.nio.ByteBuffer;
 
-/** A storage that tells what it found when it was opened, and what it has taken since. */
+/**
+ * A storage wrapper that reports the state found on opening, and every later write.
+ */
 final class WatchedStorage extends ForwardingStorage {
 
     private final FileStorage storage;

@@ -11,7 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A membership that an operator wants, and the change that leads there. */
+/**
+ * The membership that an operator wants, and the change that produces it.
+ */
 final class Wish {
 
     private final SortedMap<NodeId, Member> members = new TreeMap<>();
@@ -19,13 +21,17 @@ final class Wish {
     private final SortedSet<NodeId> learners = new TreeSet<>();
     private MembershipChange change = MembershipChange.begin();
 
-    /** What there is now, unchanged. */
+    /**
+     * Starts from the current membership, with no change.
+     */
     Wish(Membership from) {
         members.putAll(from.members());
         voters.addAll(from.voters());
         learners.addAll(from.learners());
         learners.removeAll(voters);
-        members.keySet().removeIf(id -> !voters.contains(id) && !learners.contains(id)); // who leaves a joint one
+        members.keySet()
+                .removeIf(id -> !voters.contains(id)
+                        && !learners.contains(id)); // drop the outgoing voters of a joint membership
     }
 
     Wish add(Member member, boolean voter) {
@@ -63,7 +69,9 @@ final class Wish {
         return this;
     }
 
-    /** Wants whatever part of a change is not made yet. */
+    /**
+     * Adds the parts of an earlier change that are not yet in effect.
+     */
     Wish finish(MembershipChange earlier) {
         for (MembershipChange.Step step : earlier.steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -83,7 +91,6 @@ final class Wish {
         return this;
     }
 
-    /** One of the members. */
     Member member(NodeId id) {
         return Objects.requireNonNull(members.get(id));
     }
@@ -104,14 +111,18 @@ final class Wish {
         return change;
     }
 
-    /** The membership that is wanted; empty if nobody would vote in it. */
+    /**
+     * The target membership; empty if it would have no voters.
+     */
     Optional<Membership> target() {
         return voters.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Membership(members, voters, new TreeSet<>(), learners));
     }
 
-    /** Whether this is what was wanted; stores may have become known meanwhile. */
+    /**
+     * Whether the result matches the target, ignoring store ids that were recorded meanwhile.
+     */
     static boolean isFulfilledBy(Membership wanted, Membership got) {
         boolean same =
                 wanted.voters().equals(got.voters()) && wanted.learners().equals(got.learners()) && !got.isJoint();

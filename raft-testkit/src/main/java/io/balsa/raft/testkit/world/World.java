@@ -6,10 +6,14 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
-/** Virtual time, and what is going to happen in it. */
+/**
+ * The virtual clock and the queue of scheduled events.
+ */
 public final class World {
 
-    /** Something that is going to happen, unless it is called off before. */
+    /**
+     * A scheduled action that can be cancelled.
+     */
     public static final class Event implements Comparable<Event> {
 
         private final long timeNanos;
@@ -25,17 +29,20 @@ public final class World {
             this.action = action;
         }
 
-        /** When. */
         public long timeNanos() {
             return timeNanos;
         }
 
-        /** Calls it off; nothing happens if it is over. */
+        /**
+         * Cancels the event; has no effect if it has already run.
+         */
         public void cancel() {
             cancelled = true;
         }
 
-        /** By time; what is due at the same time comes in an order that the seed draws, so that no order is relied upon. */
+        /**
+         * Orders by time. Ties are broken by a seeded random draw, so that no code can rely on their order.
+         */
         @Override
         public int compareTo(Event other) {
             int byTime = Long.compare(timeNanos, other.timeNanos);
@@ -67,33 +74,40 @@ public final class World {
     private long hash = 0xCBF29CE484222325L;
 
     /**
-     * A world at time zero in which nothing is going to happen.
-     *
-     * @param story of what happens in it, if anybody wants to read it
+     * Creates a world at time zero with no events.
+     * @param story receives the trace, if one is wanted
      */
     public World(Draws ties, Optional<Story> story) {
         this.ties = ties;
         this.story = story;
     }
 
-    /** What time it is, in nanoseconds since the world began. */
+    /**
+     * The virtual time, in nanoseconds since the start of the run.
+     */
     public long nowNanos() {
         return nowNanos;
     }
 
-    /** How many events have happened. */
+    /**
+     * The number of events executed so far.
+     */
     public long happened() {
         return happened;
     }
 
-    /** Lets something happen later. */
+    /**
+     * Schedules an action after a delay.
+     */
     public Event in(long delayNanos, Runnable action) {
         Event event = new Event(nowNanos + Math.max(0, delayNanos), ties.nextLong(), ++numbered, action);
         (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }
 
-    /** Whether something is due until then. */
+    /**
+     * Whether an event is due by this time.
+     */
     boolean isDueBy(long nanos) {
         Event next = earlierQueue().peek();
         return next != null && next.timeNanos <= nanos;
@@ -111,7 +125,9 @@ public final class World {
         }
     }
 
-    /** Lets the next thing happen; false if nothing will ever happen again. */
+    /**
+     * Runs the next event; returns false if none is left.
+     */
     public boolean step() {
         Event event = earlierQueue().poll();
         if (event == null) {
@@ -124,30 +140,40 @@ public final class World {
         return true;
     }
 
-    /** Mixes something that happened into the hash of the run. */
+    /**
+     * Mixes a value into the hash of the run.
+     */
     public void note(long fact) {
         hash = (hash ^ fact) * 0x100000001B3L;
         hash ^= hash >>> 29;
     }
 
-    /** Equal in two runs in which the same happened. */
+    /**
+     * A hash that is equal for two runs with the same events.
+     */
     public long hash() {
         return hash;
     }
 
-    /** Whether anybody wants to read what happens. */
+    /**
+     * Whether a trace is being recorded.
+     */
     public boolean isTold() {
         return story.isPresent();
     }
 
-    /** For who reads the story of the run. */
+    /**
+     * Adds an event to the trace, if there is one.
+     */
     public void tell(Object who, Supplier<String> what) {
         if (story.isPresent()) {
             story.get().tell(nowNanos, who.toString(), what.get());
         }
     }
 
-    /** The same, of a message. */
+    /**
+     * Adds a message event to the trace, if there is one.
+     */
     public void tell(Story.Passage passage, Message message) {
         if (story.isPresent()) {
             story.get().tell(nowNanos, passage, message);

@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the agents of one process in virtual time. A duty cycle takes time: it is drawn when the agent is woken, and what the
- * agent does happens at its end. So while the log agent syncs, the others go on.
+ * Runs the agents of one process in virtual time. The length of a duty cycle is drawn when the agent is woken, and its work takes effect at the end of the cycle. The other agents therefore keep running while the log agent syncs.
  */
 final class WorldScheduler implements AgentScheduler {
 
@@ -45,7 +44,9 @@ final class WorldScheduler implements AgentScheduler {
         this.host = host;
     }
 
-    /** The process is gone: none of its agents does anything any more. */
+    /**
+     * Stops all agents, because the process has ended.
+     */
     void kill() {
         dead = true;
         agents.forEach(Running::callOff);
@@ -67,9 +68,9 @@ final class WorldScheduler implements AgentScheduler {
 
         private final Agent agent;
         private final FailureHandler onFailure;
-        private World.@Nullable Event cycle; // because there is work
-        private World.@Nullable Event alarm; // because of a deadline, or of one that was put off since
-        private boolean late; // the cycle waits for the process, which stands still
+        private World.@Nullable Event cycle; // scheduled when there is work
+        private World.@Nullable Event alarm; // scheduled for a deadline, which may since have moved
+        private boolean late; // the cycle is waiting for a process pause to end
         private boolean stopped;
         private boolean inCycle;
         private int idleCycles; // in a row, each with its deadline still due afterwards
@@ -107,7 +108,7 @@ final class WorldScheduler implements AgentScheduler {
         private void onAlarm() {
             alarm = null;
             if (inCycle) {
-                return; // it waits for the disk, while which others go on; it is set again when the cycle ends
+                return; // blocked on the disk while other events run; rescheduled when the cycle ends
             }
             if (agent.nanosToDeadline() <= 0) {
                 run();
@@ -116,7 +117,9 @@ final class WorldScheduler implements AgentScheduler {
             }
         }
 
-        /** One that rings too early does no harm: it is set again. So a deadline that is put off all the time costs nothing. */
+        /**
+         * An alarm that fires early is simply set again, so a deadline that keeps moving later costs nothing.
+         */
         private void setAlarm() {
             long nanos = agent.nanosToDeadline();
             if (nanos == Long.MAX_VALUE) {

@@ -1,8 +1,7 @@
 /**
- * The world a simulation plays in: virtual time, chance from one seed, and what stands on the seams of a node instead of
- * clock, threads, network and disk. Not exported.
+ * The simulated environment: virtual time, and seeded replacements for a node's clock, threads, network and disk. Not exported.
  *
- * <p>Everything happens in events, one after the other, on one thread. Whoever runs the same seed gets the same world.
+ * <p>Events run one at a time, so the same seed always gives the same run.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.world;
