@@ -4,6 +4,7 @@ import static io.balsa.raft.spring.RaftProperties.required;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
@@ -15,7 +16,9 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
@@ -26,7 +29,20 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBean(RaftHost.GroupSetup.class)
 @ConditionalOnMissingBean(RaftHost.class)
+@Conditional(HostConfiguration.UnlessNode.class)
 final class HostConfiguration {
+
+    /** An application that is set up as a node stays one: its {@code GroupSetup} may serve a host that is no bean. */
+    static final class UnlessNode extends NoneNestedConditions {
+
+        UnlessNode() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(StateMachine.class)
+        @Conditional(SectionCondition.OnMembers.class)
+        interface Node {}
+    }
 
     private final RaftProperties properties;
     private final BuilderSettings settings;

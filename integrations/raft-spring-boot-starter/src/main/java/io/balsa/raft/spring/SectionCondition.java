@@ -42,6 +42,12 @@ abstract class SectionCondition implements Condition {
         }
     }
 
+    static final class OnMembers extends SectionCondition {
+        OnMembers() {
+            super("balsa.node.members");
+        }
+    }
+
     static final class OnEndpoint extends SectionCondition {
         OnEndpoint() {
             super("balsa.endpoint");

@@ -173,6 +173,14 @@ class HostStarterTest {
     }
 
     @Test
+    @DisplayName("still starts the node of an application that has members and a state machine")
+    void keepsANode() {
+        node().withBean("shards", GroupSetup.class, () -> ECHOES)
+                .run(context ->
+                        assertThat(context).hasSingleBean(RaftNode.class).doesNotHaveBean(RaftHost.class));
+    }
+
+    @Test
     @DisplayName("is named as missing by a host's properties and customizers")
     void refusesSettingsOfAHost() {
         empty.withPropertyValues("balsa.sharding.apply-threads=2")

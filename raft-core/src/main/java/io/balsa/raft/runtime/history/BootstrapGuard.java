@@ -6,6 +6,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
@@ -71,7 +72,7 @@ public final class BootstrapGuard {
 
     /** Whether the core may see the message now. A vote that is held back comes from {@link #takeVotes} later. */
     public boolean admits(Message message) {
-        if (!isActive()) {
+        if (!isActive() || RemovalInquiry.matches(message)) {
             return true;
         }
         NodeId known = survivor;
