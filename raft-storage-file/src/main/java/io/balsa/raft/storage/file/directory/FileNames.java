@@ -57,7 +57,7 @@ public final class FileNames {
 
     private FileNames() {}
 
-    /** The segment that begins at this global offset. */
+    /** The segment that begins at this log offset. */
     public static String segment(long base) {
         return "log-" + HEX.toHexDigits(base) + ".seg";
     }
@@ -66,7 +66,7 @@ public final class FileNames {
         return SEGMENT.matcher(name).matches();
     }
 
-    /** The global offset at which the named segment begins. */
+    /** The log offset at which the named segment begins. */
     public static long baseOf(String segment) {
         return Long.parseUnsignedLong(segment, BASE_AT, BASE_AT + BASE_DIGITS, 16);
     }

@@ -26,7 +26,7 @@ import java.util.Optional;
  *  96  u64  version: starts at 1 and increases with each change of term or vote
  * 104  u64  current term
  * 112  u64  id of the node voted for, 0 if none
- * 120  u64  global offset up to which the log was durable when this was written
+ * 120  u64  log offset up to which the log was durable when this was written
  * </pre>
  *
  * <p>Both slots are written when the store is created. Every log record carries the version that was durable before it,
@@ -85,7 +85,7 @@ final class HardStateFile implements Closeable {
                 long at = (long) slotIndex * SLOT_DISTANCE;
                 decode(slotIndex, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
                         .ifPresent(slots::add);
-                if (!bad.isEmpty()) { // unlike a torn slot, it may hold a vote that was sent
+                if (!bad.isEmpty()) { // unlike a torn slot, an unreadable one may hold a vote that was sent
                     throw Corruption.of(disk, FileNames.HARD_STATE, at, 0, "a term and vote slot cannot be read");
                 }
             }

@@ -39,12 +39,12 @@ final class LogWriter implements Closeable {
     private final ByteBuffer headerBytes = ByteBuffer.allocate(RecordHeader.BYTES);
 
     private DiskFile file;
-    private long base; // of the active segment
+    private long base; // the log offset at which the active segment begins
     private long written; // the file position of the next write
     private long allocated; // size of the file
     private boolean unforced;
     private int chain;
-    private long synced; // global offset
+    private long synced; // the log offset up to which the log is durable
     private LogPosition last;
 
     /** Creates a writer that appends at the end of the recovered log. */
@@ -79,7 +79,7 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Global offset up to which the log is durable. */
+    /** Log offset up to which the log is durable. */
     long synced() {
         return synced;
     }

@@ -13,11 +13,11 @@ import java.util.Optional;
 final class LostTail implements SegmentScan.Visitor {
 
     private Optional<LogPosition> last = Optional.empty();
-    private long knownUpTo; // no run follows "last" before this global offset
+    private long knownUpTo; // no run follows "last" before this log offset
     private long synced;
     private long hardStateVersion;
 
-    /** Starts at the end of the intact prefix, which shows that the log was durable up to this global offset. */
+    /** Starts at the end of the intact prefix, which shows that the log was durable up to this log offset. */
     LostTail(long synced) {
         this.synced = synced;
     }
@@ -35,7 +35,7 @@ final class LostTail implements SegmentScan.Visitor {
         }
     }
 
-    /** Bytes before this global offset are unreadable, so they may have held durable records. */
+    /** Bytes before this log offset are unreadable, so they may have held durable records. */
     void mayReach(long offset) {
         synced = Math.max(synced, offset);
     }

@@ -13,8 +13,8 @@ import java.util.Optional;
  *   4  u32  CRC32C of the store id (u64) and of bytes 8 to 47: the record's own chain value
  *   8  u32  kind
  *  12  u32  length of the body in bytes, without padding
- *  16  u64  global offset of this record
- *  24  u64  global offset up to which everything was durable before this record was written
+ *  16  u64  log offset of this record
+ *  24  u64  log offset up to which everything was durable before this record was written
  *  32  u64  version of the hard state that was durable before this record was written
  *  40  u32  chain: the chain value of the record before
  *  44  u32  checksum of the body: the first four bytes of the run; 0 if there is no body
@@ -64,7 +64,7 @@ public record RecordHeader(
     /**
      * Decodes the header at {@code at}, if it is intact, belongs to this store and was written at this offset.
      *
-     * @param offset the global offset that corresponds to {@code at}
+     * @param offset the log offset that corresponds to {@code at}
      */
     static Optional<RecordHeader> decode(ByteBuffer in, int at, long offset, long storeId) {
         // Do the cheap checks first, because a reused file is full of stale records with other offsets.
@@ -86,7 +86,7 @@ public record RecordHeader(
                 .filter(RecordHeader::isConsistent);
     }
 
-    /** Whether these bytes start like a header for this global offset, even a torn one. */
+    /** Whether these bytes start like a header for this log offset, even a torn one. */
     static boolean isBegun(ByteBuffer in, long offset) {
         return in.limit() >= BYTES && in.getInt(0) == MAGIC && in.getLong(OFFSET_AT) == offset;
     }

@@ -17,8 +17,8 @@ import java.util.Optional;
  * @param tally the statistics of the replay
  * @param segments the log's segments; the last is the active one
  * @param unused the empty segments that a crash left beyond the end
- * @param end the global offset at which the log ends
- * @param endOfTornTail the global offset at which the torn tail ends
+ * @param end the log offset at which the log ends
+ * @param endOfTornTail the log offset at which the torn tail ends
  * @param chain the chain value of the last record
  * @param synced the offset up to which the log is known to be durable; the rest may be only in the page cache
  * @param hardStateVersion the highest hard-state version in any record

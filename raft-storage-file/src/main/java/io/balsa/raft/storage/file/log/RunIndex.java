@@ -31,7 +31,7 @@ public final class RunIndex {
      *
      * @param from the first index to read
      * @param to the last index to read
-     * @param offset the record's global offset
+     * @param offset the record's log offset
      * @param length the size of the record's body in bytes
      * @param staged the run, if it is not written to the file yet
      */
@@ -47,7 +47,7 @@ public final class RunIndex {
         return rows == 0 ? lastIndex + 1 : firstIndexes[0];
     }
 
-    /** The index of the last entry whose record lies before this global offset; 0 if there is none. */
+    /** The index of the last entry whose record lies before this log offset; 0 if there is none. */
     synchronized long lastIndexBefore(long offset) {
         int row = rows;
         while (row > 0 && offsets[row - 1] >= offset) {
@@ -66,7 +66,7 @@ public final class RunIndex {
         lastIndex = index;
     }
 
-    /** Drops the runs whose records lie before this global offset. */
+    /** Drops the runs whose records lie before this log offset. */
     synchronized void dropBefore(long offset) {
         int dropped = 0;
         while (dropped < rows && offsets[dropped] < offset) {

@@ -37,11 +37,11 @@ public final class Scrubber implements Closeable {
     private final Deque<Long> segments = new ArrayDeque<>(); // still to be read in this round
     private @Nullable SegmentScan segment; // the one being read, if any
     private long base;
-    private long next; // global offset of the next record in it
+    private long next; // log offset of the next record in it
     private int chain;
     private @Nullable SnapshotSource snapshot; // the one being read, if any
     private long position;
-    private long generation; // of the snapshots, when this one was opened
+    private long generation; // the snapshots' generation when this one was opened
     private boolean snapshotRead; // whether this round has reached the snapshot
     private Optional<Found> found = Optional.empty();
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The first {@value #BYTES} bytes of a segment. After the {@linkplain FileStamp stamp}:
  *
  * <pre>
- *  96  u64  base: the global offset of this file's first byte
+ *  96  u64  base: the log offset of this file's first byte
  * 104  u64  index of the last entry before this segment, 0 if none
  * 112  u64  term of that entry, 0 if none
  * 120  u32  chain value that the first record continues from
@@ -22,7 +22,7 @@ import java.util.Optional;
  * </pre>
  *
  * @param identity the owner of the store
- * @param base the global offset of the file's first byte; a record's global offset is {@code base + position}
+ * @param base the log offset of the file's first byte; a record's log offset is {@code base + position}
  * @param before the log's last entry when the segment was started
  * @param chain the chain value of the preceding record; 0 in the first segment
  * @param reused whether the file held an earlier segment, whose bytes remain until they are overwritten

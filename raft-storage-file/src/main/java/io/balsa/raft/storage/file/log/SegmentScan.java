@@ -30,7 +30,7 @@ final class SegmentScan implements Closeable {
 
     /**
      * A read buffer that consecutive scans share. It grows with use, so that a small log needs little memory and a
-     * large one few reads.
+     * large log needs few reads.
      */
     static final class Memory {
 
@@ -69,12 +69,12 @@ final class SegmentScan implements Closeable {
         return FileNames.segment(segment.base());
     }
 
-    /** Converts a global offset to a position in the file. */
+    /** Converts a log offset to a position in the file. */
     long positionOf(long offset) {
         return offset - segment.base();
     }
 
-    /** The record header at this global offset, if there is an intact one. */
+    /** The record header at this log offset, if there is an intact one. */
     Optional<RecordHeader> headerAt(long offset) throws IOException {
         ByteBuffer bytes = bytes(positionOf(offset), RecordHeader.BYTES);
         return RecordHeader.decode(bytes, 0, offset, segment.identity().storeId());
@@ -85,18 +85,18 @@ final class SegmentScan implements Closeable {
         return badBlocks.overlaps(positionOf(offset), length);
     }
 
-    /** The global offset after the last bad block that was found; 0 if there is none. */
+    /** The log offset after the last bad block that was found; 0 if there is none. */
     long endOfUnreadable() {
         return badBlocks.isEmpty() ? 0 : segment.base() + badBlocks.end();
     }
 
-    /** The chain value of the record at this global offset, whose header must be intact. */
+    /** The chain value of the record at this log offset, whose header must be intact. */
     int chainValueAt(long offset) throws IOException {
         return RecordHeader.chainValueOf(bytes(positionOf(offset), RecordHeader.BYTES));
     }
 
     /**
-     * Returns the global offset at which the torn tail ends, and passes the intact headers in the tail to
+     * Returns the log offset at which the torn tail ends, and passes the intact headers in the tail to
      * {@code found}.
      *
      * <p>In a new file, the tail ends with the last non-zero bytes. A recycled file is full of stale records, which
@@ -123,9 +123,9 @@ final class SegmentScan implements Closeable {
     }
 
     /**
-     * Passes every intact record header from this global offset on to {@code found}, trying each aligned position.
+     * Passes every intact record header from this log offset on to {@code found}, trying each aligned position.
      *
-     * @return the global offset after the last window that is not all zeros
+     * @return the log offset after the last window that is not all zeros
      */
     long searchFrom(long offset, Consumer<RecordHeader> found) throws IOException {
         long endOfBytes = offset;
@@ -180,7 +180,7 @@ final class SegmentScan implements Closeable {
     }
 
     /**
-     * Visits the records from this global offset on, skipping invalid bytes up to the next intact header. Slower than
+     * Visits the records from this log offset on, skipping invalid bytes up to the next intact header. Slower than
      * {@link #searchFrom}, because it also reads the bodies.
      */
     void walkFrom(long offset, Visitor visitor) throws IOException {

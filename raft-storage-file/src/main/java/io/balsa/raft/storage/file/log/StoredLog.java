@@ -57,7 +57,7 @@ public final class StoredLog implements Closeable {
         return base.index();
     }
 
-    /** Global offset up to which the log is durable. */
+    /** Log offset up to which the log is durable. */
     long synced() {
         return writer.synced();
     }

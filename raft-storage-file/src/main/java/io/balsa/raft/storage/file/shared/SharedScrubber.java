@@ -33,7 +33,7 @@ public final class SharedScrubber implements Closeable {
     private @Nullable SnapshotSource snapshot;
     private @Nullable GroupStorage snapshotOwner;
     private long position;
-    private long generation; // of the group's snapshots when this one was chosen
+    private long generation; // the snapshots' generation when this one was opened
     private long catalogDueNanos; // decreases by each pause
 
     SharedScrubber(SharedStore store) {

@@ -27,7 +27,7 @@ final class WalScan implements Closeable {
     private @Nullable DiskFile file;
     private int segment = -1;
     private long size;
-    private BadBlocks badBlocks = new BadBlocks(); // of the open file
+    private BadBlocks badBlocks = new BadBlocks(); // the open file's unreadable blocks
     private long endOfUnreadable;
 
     WalScan(Disk disk, long storeId, NavigableSet<Integer> segments) {

@@ -21,8 +21,8 @@ final class SnapshotWriter implements DraftWriter {
 
     private final CRC32C checksum = new CRC32C();
     private ByteBuffer block = ByteBuffer.allocate(SnapshotBlock.HEAD_BYTES).position(SnapshotBlock.HEAD_BYTES);
-    private long blocks; // written so far
-    private long unforced; // bytes
+    private long blocks; // the number of blocks written
+    private long unforced; // the bytes written since the last sync
 
     private SnapshotWriter(DiskFile file, SnapshotHeader header) {
         this.file = file;
