@@ -2,7 +2,7 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.Membership;
 
-/** Tells when role, term, leader or membership are not what they were told to be before. */
+/** Emits a notice whenever the role, term, leader or membership changes. */
 final class Announcements {
 
     private final RaftCore core;
@@ -17,8 +17,7 @@ final class Announcements {
         lastMembership = core.membership();
     }
 
-    @SuppressWarnings(
-            "ReferenceEquality") // a membership that comes back is the same object; comparing it costs nothing
+    @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object
     void update() {
         boolean sameRole = lastRole.role() == core.role()
                 && lastRole.term() == core.currentTerm()

@@ -5,12 +5,12 @@ import io.balsa.raft.cluster.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The answers of one election so far: one for each voter, however often it repeats itself. */
+/** The replies received in one election. Each voter counts once, however often it replies. */
 final class Ballot {
 
     private final Map<NodeId, Boolean> answers = new TreeMap<>();
 
-    /** A vote that is given stands, and undoes a refusal: who is asked twice, because messages are, may think again. */
+    /** A grant is final and overrides a refusal: a voter may refuse a request and then grant its duplicate. */
     void count(NodeId voter, boolean granted) {
         answers.merge(voter, granted, Boolean::logicalOr);
     }

@@ -6,7 +6,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
 import java.util.Optional;
 
-/** What those who ask for votes have in common: they count answers, and give up when they hear a leader of their term. */
+/** The base of both campaigning roles. It counts votes, and steps down when it hears from a leader of its term. */
 abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
 
     private final Ballot ballot = new Ballot();
@@ -18,13 +18,13 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         deadlineNanos = core.candidacy().drawDeadline();
     }
 
-    /** What is asked of each of the other voters. */
+    /** Sends this role's vote request to another voter. */
     abstract void ask(NodeId voter);
 
-    /** A quorum has granted what was asked. */
+    /** Called when a quorum has granted the request. */
     abstract void onWon();
 
-    /** So many have refused it that no quorum can grant it any more. */
+    /** Called when so many voters have refused that no quorum is possible. */
     abstract void onLost();
 
     @Override
@@ -51,7 +51,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         }
     }
 
-    /** Without a word of this voter, which is gone, the votes may already be split. Should it answer after all, that counts. */
+    /** Counts a dead voter as a refusal, to detect a split vote early. A later grant from it still counts. */
     void expectNothingOf(NodeId voter) {
         ballot.count(voter, false);
     }

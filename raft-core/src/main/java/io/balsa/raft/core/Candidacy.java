@@ -4,29 +4,34 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.Optional;
 
-/** Whether and when this server may ask for an election, and when it must not vote in that of another. */
+/**
+ * Decides whether and when this server may campaign, and when a lease forbids it to vote.
+ *
+ * <p>A server with reason to believe that there is no leader <em>expedites</em> its campaign: it sends pre-votes after
+ * short random pauses, until its regular election timeout is reached (ADR 33).
+ */
 final class Candidacy {
 
     private static final int MOST_WAITS = 3;
     private static final int CROWDED_DOUBLINGS = 2;
-    private static final int MOST_QUESTIONS = 16; // in an election timeout, by who is in a hurry
-    private static final int MOST_DOUBLINGS = 4; // of the pause between them: then it is an election timeout
+    private static final int MOST_QUESTIONS = 16; // per election timeout, while expedited
+    private static final int MOST_DOUBLINGS = 4; // of the pause, which then is an election timeout
 
     private static final int FULL_DISK_WAIT = 2; // election timeouts in which a node with free space can win first
     private static final int FULL_DISK_BACKOFF = 16; // election timeouts in which the other nodes can try
 
     private final RaftCore core;
     private final RaftLog log;
-    private long heardLeaderNanos; // of any term; at first, when it started, as it may have heard one before that
+    private long heardLeaderNanos; // of any term; a start counts, as it may follow a heartbeat
     private long backoffUntilNanos; // applies only while the disk is full
     private boolean removed;
-    private boolean hasTurn; // granted by the host, to start elections
+    private boolean hasTurn; // the host allows this server to start elections
     private boolean awaitsTurn;
-    private boolean hasTried; // to be elected, since it heard a leader
-    private int defeats; // in elections, since it heard a leader
-    private boolean hurries; // to ask if it could be elected
+    private boolean hasTried; // has campaigned since it last heard from a leader
+    private int defeats; // elections lost since it last heard from a leader
+    private boolean hurries;
     private long hurriesUntilNanos;
-    private Optional<NodeId> goneLeader = Optional.empty(); // which has not been heard since
+    private Optional<NodeId> goneLeader = Optional.empty(); // reported dead, and not heard from since
 
     Candidacy(RaftCore core) {
         this.core = core;
@@ -35,7 +40,7 @@ final class Candidacy {
         heardLeaderNanos = core.nowNanos();
     }
 
-    /** A leader of the current term was heard. */
+    /** Called on each message from the leader of the current term. */
     void heardLeader() {
         heardLeaderNanos = core.nowNanos();
         removed = false;
@@ -46,26 +51,27 @@ final class Candidacy {
         goneLeader = Optional.empty();
     }
 
-    /** The leader's process is no more, as far as this server can tell. */
+    /** Records that the transport has reported the leader's process as dead. */
     void leaderIsGone(NodeId leader) {
         goneLeader = Optional.of(leader);
     }
 
-    /** Who need not be waited for in the next election; in those after it, it may be back. */
+    /** Returns and clears the dead leader. Only the next election discounts it, because it may restart. */
     Optional<NodeId> takeGoneLeader() {
         Optional<NodeId> gone = goneLeader;
         goneLeader = Optional.empty();
         return gone;
     }
 
-    /** It asks for votes: whoever should rather lead has had the time to. */
+    /** Records a campaign. Voters with a higher priority have now had their head start. */
     void tries() {
         hasTried = true;
     }
 
     /**
-     * Whether a committed membership that stands there, and lacks this server, is news: it is unless a later one has given this
-     * server the vote that it counts on. Later ones that lack it, too, say nothing against it, and may never be committed.
+     * Whether a committed membership at this index, which omits this server, proves its removal. It does unless a later
+     * membership made this server a voter. Later memberships that also omit it are no evidence to the contrary, and may
+     * never commit.
      */
     boolean isRemovedBy(long membershipIndex) {
         boolean votesByLatest = log.membership().isVoter(core.self());
@@ -85,32 +91,36 @@ final class Candidacy {
                 || (membershipIndex == known && known > 0 && !log.membership().contains(core.self()));
     }
 
-    /** Another server knows a membership that has removed this server: it asks no more until a leader speaks to it. */
+    /**
+     * Steps down because a peer has reported this server's removal. It campaigns no more until a leader contacts it.
+     */
     void removed() {
         removed = true;
         core.becomeFollower(null);
     }
 
-    /** Whether an election needs nobody else. */
+    /** Whether this server can win an election alone. */
     boolean isOnlyVoter() {
         Membership membership = log.membership();
         return !membership.isJoint() && membership.voters().size() == 1 && membership.isVoter(core.self());
     }
 
-    /** For how long this server, if it keeps to leases, votes for nobody after it has heard a leader; 0 if it does not. */
+    /** How long this server withholds its vote after hearing from a leader; 0 if leases are off. */
     long leaseBoundNanos() {
         return core.settings().options().leaseNanos() > 0 ? core.settings().electionTimeoutNanos() : 0;
     }
 
     /**
-     * Where leases are given: whether a leader may still read on the strength of this server's answer (section 6.4.1). It is
-     * not enough to be the only voter now: the leader that has appended that may still lead, and read.
+     * Whether a leader may still hold a lease that relies on this server's reply (section 6.4.1). Being the only voter
+     * now is no exemption: the leader that appended that membership may still be serving reads.
      */
     boolean isBoundByLease() {
         return core.nowNanos() - heardLeaderNanos < leaseBoundNanos() && !log.neverHadAnotherVoter(core.self());
     }
 
-    /** Whether an election could lead to anything. With a full disk it leads to reads, if nobody else can do better. */
+    /**
+     * Whether this server may campaign. With a full disk it can still serve reads, so it campaigns as a last resort.
+     */
     boolean isOpen() {
         return isFit() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
     }
@@ -130,9 +140,9 @@ final class Candidacy {
 
     /**
      * "A server that is not part of its own latest configuration should still start new elections, as it might still be
-     * needed until the C_new entry is committed" (section 4.2.2): it may be the only one that has it. Only the latest
-     * membership in a log may not be committed, as there is one change at a time; so the one before it is what counts then,
-     * also for who was started again and does not know yet what is committed.
+     * needed until the C_new entry is committed" (section 4.2.2): it may hold the only copy of that entry. Changes are
+     * made one at a time, so only the latest membership can be uncommitted. The previous one is therefore known to be
+     * committed, even after a restart has reset the commit index.
      */
     private boolean isVoter() {
         return log.membership().isVoter(core.self())
@@ -143,25 +153,25 @@ final class Candidacy {
         return log.membershipAsOf(Math.max(log.commitIndex(), log.membershipIndex() - 1));
     }
 
-    /** Whether the leader may let this server take over: it is no longer bound to the leader then. */
+    /** Whether this server may accept a leadership transfer, which releases it from the leader's lease. */
     boolean isOpenToTransfer() {
         return isFit() && !core.disk().isFull();
     }
 
-    /** Whether it has a vote that is worth something, a log that speaks for it, and a disk that answers. */
+    /** Whether this server is a voter with its original store, a complete log and a responsive disk. */
     private boolean isFit() {
         return isVoter() && !isForgetful() && !log.isMending() && !core.disk().isSlow(core.nowNanos());
     }
 
-    /** Whether the cluster knows that this server once had another store, and so has forgotten what it voted (ADR 0025). */
+    /** Whether the membership records another store for this server, which has then lost its earlier votes (ADR 25). */
     private boolean isForgetful() {
         long known = log.membership().storeOf(core.self());
         return known != 0 && core.storeId() != 0 && known != core.storeId();
     }
 
     /**
-     * "If a follower receives no communication over a period of time …, it begins an election" (section 3.4): at once, or
-     * when it has asked whether it could win. Who is in a hurry always asks, as a leader may well be there.
+     * "If a follower receives no communication over a period of time …, it begins an election" (section 3.4), directly
+     * or after a pre-vote. An expedited campaign always uses a pre-vote, because the leader may be alive.
      */
     void campaign() {
         if (core.settings().options().hosted() && !hasTurn && !isOnlyVoter()) {
@@ -178,11 +188,11 @@ final class Candidacy {
     }
 
     /**
-     * For all that this server knows, nobody leads: it asks soon, and again after a while if not enough others agree yet. From
-     * when it would have begun an election anyway, all goes on as usual.
+     * Brings the next pre-vote forward because there seems to be no leader. It is repeated after short pauses until the
+     * regular deadline, when normal timing resumes.
      *
-     * @param deadlineNanos when that is
-     * @return when it asks
+     * @param deadlineNanos the regular election deadline
+     * @return the time of the next pre-vote
      */
     long hurry(long deadlineNanos) {
         // A replica that has just resumed may be overdue, and must not draw a whole new timeout.
@@ -194,17 +204,17 @@ final class Candidacy {
         return drawDeadline();
     }
 
-    /** It leads, and hears no other leader that would end its row of defeats. */
+    /** Resets the count of defeats, which otherwise only a message from another leader does. */
     void won() {
         defeats = 0;
     }
 
     /**
-     * A majority has refused it their votes. Perhaps they gave them to nobody who has won; whoever asks by PreVote disturbs no
-     * leader, if there is one now. After each defeat the pause is twice as long, so that those who ask at the same time again
-     * and again, because messages take long, do so ever less.
+     * Schedules a quick retry after a lost election, which may have been a split vote. If another server did win, the
+     * pre-vote does not disturb it. The pause doubles with each defeat, so that candidates on a slow network stop
+     * colliding.
      *
-     * @return when it asks
+     * @return the time of the next pre-vote
      */
     long deadlineAfterDefeat() {
         defeats = Math.min(defeats + 1, MOST_DOUBLINGS);
@@ -228,21 +238,21 @@ final class Candidacy {
         return hurries && core.nowNanos() - hurriesUntilNanos < 0;
     }
 
-    /** When it would begin an election if it were in no hurry, but waited until {@code deadlineNanos} otherwise. */
+    /** The regular election deadline: the one saved when the campaign was expedited, or else {@code deadlineNanos}. */
     long unhurried(long deadlineNanos) {
         return isInHurry() ? hurriesUntilNanos : deadlineNanos;
     }
 
-    /** Waits for what becomes of an election. */
+    /** Cancels an expedited or queued campaign, to await the outcome of an election that is under way. */
     void calmDown() {
         awaitsTurn = false;
         hurries = false;
     }
 
     /**
-     * "Election timeouts are chosen randomly from a fixed interval" (section 3.4): from T up to 2 T; with priorities, a T
-     * later for each higher one among the voters, three at most. Once only after a leader is lost: should those others not
-     * be able to win, and shout all the same, then whoever waited longer than they do each time would never have its turn.
+     * "Election timeouts are chosen randomly from a fixed interval" (section 3.4), here from T to 2T. Each higher
+     * priority among the voters adds another T, up to three. That delay applies only to the first campaign after a
+     * leader is lost: otherwise preferred voters that keep campaigning but cannot win would starve this one.
      */
     long drawDeadline() {
         long timeout = core.settings().electionTimeoutNanos();
@@ -256,7 +266,9 @@ final class Candidacy {
         return core.nowNanos() + timeout * (1 + waits) + core.random().nextLong(timeout);
     }
 
-    /** Short, and random, so that two who are in a hurry seldom ask at the same time. Who is bound by a lease asks after that. */
+    /**
+     * Draws a short random pause, so that expedited pre-votes rarely collide. It starts after any lease promise ends.
+     */
     private long drawPause(long pauseNanos, int waits) {
         long fromNanos = isBoundByLease() ? heardLeaderNanos + leaseBoundNanos() : core.nowNanos();
         long deadlineNanos = fromNanos + pauseNanos * waits + core.random().nextLong(pauseNanos);

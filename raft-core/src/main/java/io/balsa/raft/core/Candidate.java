@@ -5,14 +5,14 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 
-/** Asks for votes in its term (section 3.4). */
+/** The role that requests votes in its own term (section 3.4). */
 final class Candidate extends Campaigner {
 
     private final boolean transfer;
-    private final long ownVoteNumber; // the Ready that writes the own vote
+    private final long ownVoteNumber; // the Ready that persists the vote for itself
     private boolean ownVoteWritten;
 
-    /** Asks because no leader was heard, or because the leader wants it ({@code transfer}). */
+    /** Starts an election after a timeout or, with {@code transfer}, at the leader's request. */
     Candidate(RaftCore core, boolean transfer) {
         super(core);
         this.transfer = transfer;
@@ -35,7 +35,7 @@ final class Candidate extends Campaigner {
         core.send(new RequestVote(core.currentTerm(), core.self(), voter, log.last(), transfer));
     }
 
-    /** The own vote counts when it is durable, like any other (section 3.8). */
+    /** The candidate's own vote counts only once it is durable, like any other (section 3.8). */
     @Override
     void onPersisted(long number) {
         if (number >= ownVoteNumber) {
@@ -44,7 +44,7 @@ final class Candidate extends Campaigner {
         }
     }
 
-    /** Whoever is more up-to-date is given time to ask again, in a term in which this server has not voted yet (ADR 0042). */
+    /** Gives a rival with a more up-to-date log time to retry in a term in which this server has not voted (ADR 42). */
     @Override
     public void onRequestVote(RequestVote request) {
         super.onRequestVote(request);
@@ -62,7 +62,7 @@ final class Candidate extends Campaigner {
         }
     }
 
-    /** A voter that has lost its store may have given its vote to another, and does not know (ADR 0025). */
+    /** A voter that lost its store may already have voted for another candidate in this term (ADR 25). */
     private boolean isForgetful(RequestVoteReply reply) {
         long known = log.membership().storeOf(reply.from());
         return known != 0 && reply.storeId() != 0 && reply.storeId() != known;
@@ -74,15 +74,17 @@ final class Candidate extends Campaigner {
         core.become(new Leader(core));
     }
 
-    /** Either another has won, and is heard soon; or the votes were split, and there is no leader to wait for (ADR 0033). */
+    /**
+     * Either another candidate won and will send a heartbeat soon, or the vote was split and a retry is due (ADR 33).
+     */
     @Override
     void onLost() {
         core.become(new Follower(core, null, core.candidacy().deadlineAfterDefeat()));
     }
 
     /**
-     * Nobody has been asked for a vote before the own one is on the disk: until then, a new term would only give a slow
-     * disk more to write.
+     * Vote requests leave only after the candidate's own vote is durable. Until then, a new term would only add writes
+     * to a slow disk.
      */
     @Override
     void onTimePassed() {

@@ -43,7 +43,7 @@ final class Candidates {
         return report != null && report.round >= follower.confirmedRound() ? report.readiness : Readiness.READY;
     }
 
-    /** The voters that were heard within an election timeout, best first; among equals, the one with most of the log. */
+    /** The voters heard from within an election timeout, best first. The longer log breaks ties. */
     List<NodeId> ranked() {
         return replicator.followers().stream()
                 .filter(this::isResponsiveVoter)

@@ -1,14 +1,14 @@
 package io.balsa.raft.core;
 
 /**
- * Whether a follower could vote without holding the cluster up: "the replication of entries to the new server is split into
- * rounds; each round replicates all the log entries present at the start of the round", and a server whose last round was
- * shorter than an election timeout has caught up (section 4.2.1).
+ * Decides whether a follower has caught up enough to vote: "the replication of entries to the new server is split into
+ * rounds; each round replicates all the log entries present at the start of the round", and a server whose last round
+ * was shorter than an election timeout has caught up (section 4.2.1).
  */
 final class CatchUp {
 
     private final long shortNanos;
-    private long goal; // where the log ended when the round began
+    private long goal; // the leader's last index when the round began
     private long begunNanos;
     private boolean lastWasShort;
 
@@ -18,7 +18,7 @@ final class CatchUp {
         this.shortNanos = shortNanos;
     }
 
-    /** The follower has everything up to {@code matchIndex} of a log that ends at {@code lastIndex}. */
+    /** Records the follower's progress, and starts a new round if it has completed the current one. */
     void reached(long matchIndex, long lastIndex, long nowNanos) {
         if (matchIndex >= goal) {
             lastWasShort = isShort(nowNanos);
@@ -27,7 +27,7 @@ final class CatchUp {
         }
     }
 
-    /** The follower has lost some or all of what it had; the round that it is in goes on, and no earlier one counts. */
+    /** Discards completed rounds because the follower has lost entries. The current round continues. */
     void startOver() {
         lastWasShort = false;
     }

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** A membership while the steps of a change are done to it, and what it is taken through on the way to the result. */
+/** Computes the result of a membership change, and the intermediate memberships that lead to it. */
 final class ChangedMembership {
 
-    /** The change cannot be made. */
+    /** Thrown when a change must be refused. */
     static final class Impossible extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -46,7 +46,7 @@ final class ChangedMembership {
         learners.addAll(before.learners());
     }
 
-    /** What a membership that is not joint becomes by this change. */
+    /** Applies a change to a membership that is not joint. */
     static Membership of(Membership before, MembershipChange change) throws Impossible {
         ChangedMembership changed = new ChangedMembership(before);
         for (MembershipChange.Step step : change.steps()) {
@@ -58,8 +58,9 @@ final class ChangedMembership {
     }
 
     /**
-     * The same for a change that an earlier attempt may have made, in part or in full. Steps that it has made are skipped, but
-     * only in states that it can have left: a mistyped id must not turn a replacement into a removal or an addition.
+     * Applies a change that an earlier attempt may have made, in part or in full. Completed steps are skipped, but only
+     * in states that such an attempt can have left: a mistyped id must not turn a replacement into a removal or an
+     * addition.
      *
      * @param wasMember whether a server is known to have been a member
      */
@@ -86,7 +87,7 @@ final class ChangedMembership {
         return changed.result();
     }
 
-    /** A learner with a store is a voter that lost its disk, and gets its vote back by itself. */
+    /** A learner with a recorded store id is a voter that lost its disk. The leader restores its vote automatically. */
     private static boolean hasVote(Membership membership, NodeId id) {
         return membership.isVoter(id) || membership.storeOf(id) != 0;
     }
@@ -109,8 +110,8 @@ final class ChangedMembership {
     }
 
     /**
-     * Applies the differences between {@code base} and {@code requested} to a membership that other changes have made of
-     * {@code base}.
+     * Applies the differences between {@code base} and {@code requested} to {@code inEffect}, which other changes have
+     * derived from {@code base}.
      *
      * @param voting the members that must vote in the result
      */
@@ -155,7 +156,7 @@ final class ChangedMembership {
         (as.isVoter(id) ? voters : learners).add(id);
     }
 
-    /** Recording the voters' stores is no change that the condition of a change is about. */
+    /** Checks the condition of a conditional change. Differences in store ids do not count. */
     static void requireSameButForStores(Membership one, Membership other) throws Impossible {
         boolean same = one.voters().equals(other.voters()) && one.learners().equals(other.learners());
         for (Member member : one.members().values()) {
@@ -168,8 +169,7 @@ final class ChangedMembership {
     private void make(MembershipChange.Step step) throws Impossible {
         if (step instanceof MembershipChange.Add add) {
             NodeId id = add.member().id();
-            // Nor one that this very change removes: it would vote at once, and what is known of its store would be
-            // lost.
+            // Removing and adding a server in one change would let it vote at once and discard its store id.
             require(!members.containsKey(id) && !before.contains(id), ChangeRefusal.ALREADY_A_MEMBER);
             put(add.member());
             (add.asVoter() ? voters : learners).add(id);
@@ -190,7 +190,7 @@ final class ChangedMembership {
             Member known = requireMember(alter.member().id());
             Member altered = alter.member().withStore(known.storeId());
             if (altered.address().equals(known.address())) {
-                members.put(altered.id(), altered); // two may have one address, if the one was to replace the other
+                members.put(altered.id(), altered); // a replacement may share its predecessor's address
             } else {
                 put(altered);
             }
@@ -225,7 +225,7 @@ final class ChangedMembership {
 
     private Membership result() throws Impossible {
         require(!voters.isEmpty(), ChangeRefusal.LAST_VOTER);
-        // Only who is to get back a vote that the guard against amnesia took from it learns under its store.
+        // A store id marks a learner for automatic promotion, so clear it on new learners.
         members.replaceAll(
                 (id, member) -> learners.contains(id) && !before.isLearner(id) ? member.withStore(0) : member);
         SortedSet<NodeId> onTheWay = new TreeSet<>(before.members().keySet());
@@ -234,7 +234,7 @@ final class ChangedMembership {
         return new Membership(members, voters, new TreeSet<>(), learners);
     }
 
-    /** The one before, in which those who shall vote and are not yet members learn first. */
+    /** The current membership, with the target's new voters added as learners. */
     static Membership withNewcomersAsLearners(Membership before, Membership target) {
         ChangedMembership staged = new ChangedMembership(before);
         for (NodeId id : target.voters()) {
@@ -247,8 +247,8 @@ final class ChangedMembership {
     }
 
     /**
-     * What comes next on the way to the target: the target itself if the majorities of both overlap because at most one vote
-     * comes or goes (section 4.1), else the joint membership (section 4.3).
+     * The next membership to append. That is the target itself if at most one vote changes, because the majorities then
+     * overlap (section 4.1). Otherwise it is the joint membership (section 4.3).
      */
     static Membership stepTowards(Membership target, Membership before) {
         SortedSet<NodeId> differing = new TreeSet<>(before.voters());
@@ -266,13 +266,13 @@ final class ChangedMembership {
             members.put(id, before.members().get(id));
         }
         members.putAll(target.members());
-        // Who is demoted still votes.
+        // A demoted voter still votes in the joint phase, so it keeps its store id.
         members.replaceAll(
                 (id, member) -> before.voters().contains(id) ? member.withStore(before.storeOf(id)) : member);
         return new Membership(members, target.voters(), before.voters(), target.learners());
     }
 
-    /** What a joint membership leads to (C_new). */
+    /** The membership that follows a joint one (C_new). */
     static Membership afterJoint(Membership joint) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         joint.members().forEach((id, member) -> {
@@ -285,7 +285,7 @@ final class ChangedMembership {
         return new Membership(members, joint.voters(), new TreeSet<>(), joint.learners());
     }
 
-    /** The same membership with another description of one of its members. */
+    /** A copy of the membership with one member's attributes replaced. */
     static Membership with(Membership membership, Member member) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         members.putAll(membership.members());

@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-/** Advances the commit index, and only by an entry of the leader's own term (section 3.6.2, figure 3.7). */
+/** Advances the leader's commit index, only ever to an entry of its own term (section 3.6.2, figure 3.7). */
 final class Commitment {
 
     private final RaftCore core;
@@ -13,7 +13,7 @@ final class Commitment {
 
     /**
      * "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm:
-     * set commitIndex = N" (figure 3.1). The leader itself counts with what is on its disk.
+     * set commitIndex = N" (figure 3.1). The leader counts only its durable entries.
      *
      * @return whether it advanced
      */
@@ -30,7 +30,7 @@ final class Commitment {
         return true;
     }
 
-    /** Whether an entry of the own term is committed: before that, the leader does not know what is (section 6.4). */
+    /** Whether an entry of this term is committed. Until then the leader's commit index may be stale (section 6.4). */
     boolean hasCommittedInTerm() {
         return log.termAt(log.commitIndex()) == core.currentTerm();
     }

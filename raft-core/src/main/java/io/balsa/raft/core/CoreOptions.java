@@ -1,18 +1,19 @@
 package io.balsa.raft.core;
 
 /**
- * What a server may do besides replicating; times in nanoseconds, sizes in bytes. Checked by whoever makes them.
+ * The settings of features beyond replication. Times are in nanoseconds and sizes in bytes. The caller validates them.
  *
- * @param leaseNanos for how long, from the time it asked, a leader that a quorum has answered may read without asking
- *     again: an election timeout less what the clocks may differ by; 0 if never (section 6.4.1)
- * @param longestSyncNanos how long a write may wait for the disk before a leader gives up its leadership
- * @param silenceNanos after how long a silent peer is reported
- * @param catchUpNanos how long newcomers that shall vote may take to catch up
- * @param trailingEntries how many entries to keep that a snapshot covers, for followers that lag a little, until
- *     {@link Input.SnapshotTaken} says otherwise
- * @param pieceBytes how large a piece of a snapshot is
- * @param snapshotBytesPerSecond how much of snapshots to send to one follower in a second; 0 if there is no limit
- * @param hosted whether the server shares a host with other groups: it then campaigns in turns and caches no committed entries
+ * @param leaseNanos how long after sending a heartbeat round that a quorum confirms the leader may read locally: an
+ *     election timeout minus the allowed clock drift; 0 disables leases (section 6.4.1)
+ * @param longestSyncNanos how long a write may wait for the disk before a leader steps down
+ * @param silenceNanos how long a peer may be silent before it is reported
+ * @param catchUpNanos how long a new voter may take to catch up
+ * @param trailingEntries how many entries covered by a snapshot to keep for lagging followers, until
+ *     {@link Input.SnapshotTaken} sets another number
+ * @param pieceBytes the size of a snapshot chunk
+ * @param snapshotBytesPerSecond the snapshot transfer rate per follower; 0 for no limit
+ * @param hosted whether the server shares a host with other groups: it then campaigns in turns and caches no committed
+ *     entries
  */
 public record CoreOptions(
         long leaseNanos,

@@ -1,17 +1,17 @@
 package io.balsa.raft.core;
 
 /**
- * The few numbers the algorithm needs; times in nanoseconds, sizes in bytes. Checked by whoever makes them.
+ * The settings of the algorithm. Times are in nanoseconds and sizes in bytes. The caller validates them.
  *
- * @param electionTimeoutNanos the shortest election timeout; each is drawn between this and twice this (section 9.3)
- * @param heartbeatIntervalNanos how often a leader shows that it is there
- * @param preVote whether to ask before an election (section 9.6)
- * @param checkQuorum whether a leader that hears no majority steps down, and voters that hear a leader ignore candidates
- * @param maxBatchBytes how many bytes of entries go into one AppendEntries, if more than one run
- * @param window how much may be on its way to one follower
- * @param maxUncommittedBytes how many bytes of entries may wait at a leader to be committed
- * @param recentBytes how many bytes of the newest entries to hold
- * @param options what goes beyond replication
+ * @param electionTimeoutNanos the minimum election timeout; each is drawn between this and twice this (section 9.3)
+ * @param heartbeatIntervalNanos the time between a leader's heartbeats
+ * @param preVote whether a pre-vote precedes each election (section 9.6)
+ * @param checkQuorum whether a leader steps down without a majority, and voters with a live leader ignore candidates
+ * @param maxBatchBytes the limit on the entries of one AppendEntries; a single run may exceed it
+ * @param window the limit on in-flight entries per follower
+ * @param maxUncommittedBytes the limit on a leader's uncommitted entries
+ * @param recentBytes the size of the cache of recent entries
+ * @param options the settings of features beyond replication
  */
 public record CoreSettings(
         long electionTimeoutNanos,
@@ -24,7 +24,7 @@ public record CoreSettings(
         long recentBytes,
         CoreOptions options) {
 
-    /** With the usual options. */
+    /** Settings with the default options. */
     public CoreSettings(
             long electionTimeoutNanos,
             long heartbeatIntervalNanos,
@@ -46,7 +46,6 @@ public record CoreSettings(
                 CoreOptions.DEFAULT);
     }
 
-    /** The same settings, but for PreVote. */
     CoreSettings withPreVote(boolean on) {
         return new CoreSettings(
                 electionTimeoutNanos,
@@ -60,7 +59,6 @@ public record CoreSettings(
                 options);
     }
 
-    /** The same settings, but for what may be on its way. */
     CoreSettings withWindow(SendWindow other) {
         return new CoreSettings(
                 electionTimeoutNanos,

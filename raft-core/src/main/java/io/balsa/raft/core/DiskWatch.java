@@ -3,7 +3,7 @@ package io.balsa.raft.core;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** How long the disk has been at work on what it was given, and whether it has room for more. */
+/** Tracks how long writes have been waiting for the disk, and whether the disk is full. */
 final class DiskWatch {
 
     private record Given(long number, long nanos) {}
@@ -16,7 +16,7 @@ final class DiskWatch {
         this.longestNanos = longestNanos;
     }
 
-    /** This Ready is taken, and may have something to write. */
+    /** Starts timing the Ready's writes, if it has any. */
     void given(Ready ready, long nowNanos) {
         if (ready.mustSync()) {
             unfinished.add(new Given(ready.number(), nowNanos));
@@ -31,7 +31,7 @@ final class DiskWatch {
         full = !there;
     }
 
-    /** Whether there is no room for commands. What is small, as a leader's blank entry, may still find some. */
+    /** Whether the disk is too full for commands. Small entries, such as a leader's no-op, may still fit. */
     boolean isFull() {
         return full;
     }
@@ -43,12 +43,12 @@ final class DiskWatch {
         }
     }
 
-    /** Whether something waits for longer than is healthy. */
+    /** Whether the oldest pending write has exceeded the time limit. */
     boolean isSlow(long nowNanos) {
         return !unfinished.isEmpty() && nowNanos - unfinished.peek().nanos >= longestNanos;
     }
 
-    /** When that will be so, if that is before {@code deadlineNanos} and not so now. */
+    /** The earlier of {@code deadlineNanos} and the future time at which the disk will count as slow. */
     long earlierDeadline(long nowNanos, long deadlineNanos) {
         if (unfinished.isEmpty() || isSlow(nowNanos)) {
             return deadlineNanos;

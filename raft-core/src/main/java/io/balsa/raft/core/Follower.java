@@ -20,21 +20,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers to a leader, or waits for one (section 3.3, 3.4). A learner is a follower too: it takes entries like any other,
- * and only never starts an election.
+ * The role that replies to a leader, or waits for one (sections 3.3 and 3.4). A learner uses this role too, but never
+ * starts an election.
  */
 final class Follower extends Role {
 
     private final ForwardedReads reads;
     private final RepairBound repair;
     private @Nullable NodeId leader;
-    private boolean leaderGone; // as far as this server can tell
+    private boolean leaderGone; // the transport has reported the leader as dead
     private long lastHeardNanos;
-    private long round; // the highest of the heartbeats received
+    private long round; // the highest heartbeat round received
     private long electionDeadlineNanos;
     private @Nullable Membership votesIn; // the membership that the next field was computed from
     private boolean votes;
-    private long verifiedIndex; // up to here the log is known to be the leader's
+    private long verifiedIndex; // the log is known to match the leader's up to here
 
     Follower(RaftCore core, @Nullable NodeId leader, long electionDeadlineNanos) {
         super(core);
@@ -73,7 +73,7 @@ final class Follower extends Role {
         return reads.earlierDeadline(electionDeadlineNanos);
     }
 
-    /** A later term is no sign of a leader: whoever waits for one goes on waiting as before. */
+    /** A higher term does not prove that there is a leader, so the election timer keeps running. */
     @Override
     long deadlineAfterStepDown() {
         return electionDeadlineNanos;
@@ -96,16 +96,16 @@ final class Follower extends Role {
         }
     }
 
-    /** No leader was heard since, and perhaps there is none: if there is, the others know. */
+    /** There may be no leader after a start, so pre-vote early. If there is one, the other voters refuse. */
     @Override
     void onStarted() {
         electionDeadlineNanos = core.candidacy().hurry(electionDeadlineNanos);
     }
 
     /**
-     * Nobody need wait for a leader whose process is no more. But that is the evidence of one server, so it only asks, and
-     * consents if another asks: a majority must find the same, each for itself. What was promised to the leader for its lease
-     * binds all the same (ADR 0033).
+     * Skips the election timeout when the leader's process is reported dead. One server's evidence may be wrong, so it
+     * only sends and grants pre-votes: a majority must reach the same conclusion independently. A lease promise to the
+     * leader still holds (ADR 33).
      */
     @Override
     void onPeerGone(NodeId peer) {
@@ -116,7 +116,7 @@ final class Follower extends Role {
         }
     }
 
-    /** Who starts no election can only wait for a leader, and must not send anybody to one that is gone. */
+    /** A server that cannot campaign forgets a silent leader, so that it does not redirect clients there. */
     private void loseLeader() {
         leader = null;
         reads.failAll();
@@ -129,13 +129,13 @@ final class Follower extends Role {
         assert request.term() == core.currentTerm() : "the core settles the term first";
         follow(request.from());
 
-        // The disk cannot keep up, or has no room: the leader will send this again.
+        // The disk is too far behind, or full. The leader will resend the entries.
         if (log.isDiskFarBehind() || (core.disk().isFull() && log.wouldAppendCommands(request.runs()))) {
             return;
         }
 
-        // What is committed never changes (§3.6.3): this request is old, or its sender does not know yet how far we
-        // are. There is nothing to append, so only tell it where we stand; unless its history is another one.
+        // Committed entries never change (section 3.6.3), so this request is old or its sender underestimates this log.
+        // Check that the histories agree, and report the commit index.
         if (request.previous().index() < log.commitIndex()) {
             log.compareWithCommitted(request.previous(), request.runs());
             accept(request.from(), log.commitIndex());
@@ -153,8 +153,8 @@ final class Follower extends Role {
         long deletedFrom = log.merge(request.runs());
         core.outbox().dropAcknowledgementsFrom(deletedFrom);
 
-        // "Set commitIndex = min(leaderCommit, index of last new entry)." Not the index of our own last entry: past the
-        // new ones we may hold the tail of a deposed leader.
+        // "Set commitIndex = min(leaderCommit, index of last new entry)." The log's own last index would be wrong:
+        // entries after the new ones may come from a deposed leader.
         verifiedIndex = Math.max(verifiedIndex, request.lastIndex());
         log.commitTo(Math.min(request.leaderCommit(), request.lastIndex()));
         accept(request.from(), request.lastIndex());
@@ -176,8 +176,8 @@ final class Follower extends Role {
     }
 
     /**
-     * Says no, and up to where the two logs may still agree, so that the leader skips a whole term at a time instead of
-     * one entry (section 3.5).
+     * Rejects the request with a hint at where the logs may still match, so that the leader can skip a whole term at a
+     * time (section 3.5).
      */
     private void reject(AppendEntries request) {
         LogPosition previous = request.previous();
@@ -186,16 +186,16 @@ final class Follower extends Role {
                 core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isMending()));
     }
 
-    /** A leader that has nothing new to send would not learn what was lost, and go on counting on it. */
+    /** Reports lost entries unprompted. An idle leader would otherwise keep counting them as replicated. */
     private void askForWhatWasLost(NodeId leader) {
         core.send(new AppendEntriesRejected(
                 core.currentTerm(), core.self(), leader, log.lastIndex() + 1, log.last(), true));
     }
 
     /**
-     * The leader never speaks of more here than this server has acknowledged to it, so the entries are there; unless the
-     * server has lost its disk since and has other entries. What it has of this term came from this leader, after all that
-     * goes before it.
+     * A heartbeat's commit index never exceeds what this server has acknowledged. But the server may have lost its disk
+     * since and hold other entries, so it commits only the prefix known to match the leader's log. An entry of the
+     * current term proves that match for everything before it.
      */
     @Override
     public void onHeartbeat(Heartbeat request) {
@@ -227,8 +227,8 @@ final class Follower extends Role {
     }
 
     /**
-     * InstallSnapshot RPC, receiver implementation (figure 5.3). What is committed here already, or matches the snapshot's
-     * last entry, needs no snapshot.
+     * InstallSnapshot RPC, receiver implementation (figure 5.3). The snapshot is skipped if its last entry is already
+     * committed here, or is in the log.
      */
     @Override
     public void onInstallSnapshot(InstallSnapshot request) {
@@ -253,7 +253,7 @@ final class Follower extends Role {
         }
     }
 
-    /** The answer waits until the installation is durable. */
+    /** The acknowledgement is held back until the installation is durable. */
     @Override
     void onSnapshotReceived(SnapshotInfo snapshot) {
         verifiedIndex = Math.max(verifiedIndex, snapshot.index());
@@ -262,7 +262,7 @@ final class Follower extends Role {
         }
     }
 
-    /** "TimeoutNow … causes the target to start an election immediately" (section 3.10), without asking beforehand. */
+    /** "TimeoutNow … causes the target to start an election immediately" (section 3.10), without a pre-vote. */
     @Override
     public void onTimeoutNow(TimeoutNow request) {
         if (request.from().equals(leader) && core.candidacy().isOpenToTransfer()) {
@@ -302,7 +302,7 @@ final class Follower extends Role {
         }
     }
 
-    /** What the leader says to be committed is committed here too, as far as this log is known to be the leader's. */
+    /** The read index is committed, so advance the commit index as far as this log is known to match the leader's. */
     @Override
     public void onReadReply(ReadReply reply) {
         if (reply.from().equals(leader)) {

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of a follower that wait for the leader's answer: "followers can help offload the processing of read-only queries"
- * (section 6.4). Asked again if no answer comes, because a message may be lost, and given up after two election timeouts.
+ * A follower's reads that await a read index from the leader: "followers can help offload the processing of read-only
+ * queries" (section 6.4). An unanswered request is resent, and fails after two election timeouts.
  */
 final class ForwardedReads {
 
@@ -33,8 +33,7 @@ final class ForwardedReads {
     }
 
     void ask(long read, NodeId leader) {
-        // An answer to a question of an earlier life of this server must not pass for an answer to this one: so the
-        // number is drawn, not counted.
+        // The id is random, so that a reply to a request from before a restart cannot match this one.
         long id = core.random().nextLong();
         long giveUp = core.nowNanos() + 2 * core.settings().electionTimeoutNanos();
         waiting.put(id, new Waiting(read, giveUp, nextTry()));
@@ -80,7 +79,7 @@ final class ForwardedReads {
         waiting.clear();
     }
 
-    /** The earlier of this deadline and the next thing to do for a read. */
+    /** The earlier of {@code deadlineNanos} and the next retry or expiry of a read. */
     long earlierDeadline(long deadlineNanos) {
         long earliest = deadlineNanos;
         for (Waiting read : waiting.values()) {

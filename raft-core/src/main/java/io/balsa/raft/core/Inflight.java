@@ -3,7 +3,7 @@ package io.balsa.raft.core;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What is on its way to a follower, in messages and bytes (section 10.2.2). */
+/** Counts the unacknowledged messages and bytes sent to one follower (section 10.2.2). */
 final class Inflight {
 
     private record Sent(long lastIndex, long bytes) {}
@@ -28,7 +28,7 @@ final class Inflight {
         bytes += size;
     }
 
-    /** The follower has everything up to this index. */
+    /** Releases the messages that the follower has acknowledged up to this index. */
     void freeUpTo(long index) {
         while (!sent.isEmpty() && sent.peek().lastIndex <= index) {
             bytes -= sent.remove().bytes;

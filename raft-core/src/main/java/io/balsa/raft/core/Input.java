@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Everything that can happen to a server. Whoever replays the same inputs gets the same run. */
+/** An event that drives the core. Replaying the same inputs produces the same outputs. */
 public sealed interface Input {
 
-    /** Calls the one method of {@code handler} that is meant for this kind of input. */
+    /** Calls the method of {@code handler} for this kind of input. */
     void dispatch(Handler handler);
 
-    /** The server begins to run, with all that it had before. Comes once, before anything but the time. */
+    /** The server has started from its stored state. Sent once, before any input but {@link TimePassed}. */
     record Started() implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -26,9 +26,9 @@ public sealed interface Input {
     }
 
     /**
-     * Time has passed. Comes before the other inputs of a moment, so that they happen at that time.
+     * Advances the clock. Send it before the other inputs of the same moment.
      *
-     * @param nowNanos of a clock that never goes back; only differences mean anything
+     * @param nowNanos a monotonic time with an arbitrary origin
      */
     record TimePassed(long nowNanos) implements Input {
         @Override
@@ -38,13 +38,13 @@ public sealed interface Input {
     }
 
     /**
-     * A message came in.
+     * A message has arrived.
      *
-     * @param readiness what its frame says about the sender; it counts only with a heartbeat reply
+     * @param readiness the sender's readiness, from the frame; used only with a heartbeat reply
      */
     record Received(Message message, Readiness readiness) implements Input {
 
-        /** A message whose frame reports nothing against its sender. */
+        /** A message from a sender that is ready. */
         public Received(Message message) {
             this(message, Readiness.READY);
         }
@@ -56,15 +56,15 @@ public sealed interface Input {
     }
 
     /**
-     * The application proposes these commands, in this order. Answered by {@link Notice.Appended} or
-     * {@link Notice.ProposalsRefused}, or both, if there is room for some of them only.
+     * The application proposes these commands, in order. The reply is {@link Notice.Appended},
+     * {@link Notice.ProposalsRefused}, or both if only some commands fit.
      *
-     * @param batch names the batch in the answer
-     * @param kind of all of them: {@link EntryKind#COMMAND} or {@link EntryKind#SESSION}
+     * @param batch identifies the batch in the reply
+     * @param kind {@link EntryKind#COMMAND} or {@link EntryKind#SESSION}, for all commands
      */
     record Proposed(long batch, EntryKind kind, List<byte[]> commands) implements Input {
 
-        /** Commands of clients that have no session. */
+        /** Commands without a client session. */
         public Proposed(long batch, List<byte[]> commands) {
             this(batch, EntryKind.COMMAND, commands);
         }
@@ -76,16 +76,15 @@ public sealed interface Input {
     }
 
     /**
-     * The application asks up to where it must apply before it may read. Answered by {@link Notice.ReadReady} or
-     * {@link Notice.ReadFailed}.
+     * The application requests a read index. The reply is {@link Notice.ReadReady} or {@link Notice.ReadFailed}.
      *
-     * @param read names the request in the answer; never used before
-     * @param lease whether the leader may answer from its lease, without asking anybody (section 6.4.1); then the answer
-     *     may be {@link Notice.LeaseReady}
+     * @param read a unique id for the reply
+     * @param lease whether the leader may skip the quorum round and reply with {@link Notice.LeaseReady} (section
+     *     6.4.1)
      */
     record ReadRequested(long read, boolean lease) implements Input {
 
-        /** One that a quorum must confirm. */
+        /** A read that a quorum must confirm. */
         public ReadRequested(long read) {
             this(read, false);
         }
@@ -96,7 +95,7 @@ public sealed interface Input {
         }
     }
 
-    /** Everything that {@link Ready} {@code number}, and all before it, wanted to be written is durable. */
+    /** The writes of all {@link Ready} batches up to {@code number} are durable. */
     record Persisted(long number) implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -105,10 +104,9 @@ public sealed interface Input {
     }
 
     /**
-     * The disk has become full, or there is room again. What was given to it before is not lost: it is written when there is
-     * room, if there is none left for it.
+     * The disk has become full, or has free space again. Pending writes are not lost: they wait for space.
      *
-     * @param hasRoom whether there is room now; taken for granted before this is first told
+     * @param hasRoom whether there is free space; assumed true until the first such input
      */
     record RoomChanged(boolean hasRoom) implements Input {
         @Override
@@ -118,9 +116,9 @@ public sealed interface Input {
     }
 
     /**
-     * Old entries were read for a follower that needs them.
+     * The storage has read old entries for a lagging follower.
      *
-     * @param follower whom the {@link Load.Entries} that this answers was made for
+     * @param follower the follower named in the {@link Load.Entries}
      * @param runs entries from {@link Load.Entries#fromIndex} on; empty if they could not be read
      */
     record Loaded(NodeId follower, List<EntryRun> runs) implements Input {
@@ -130,7 +128,7 @@ public sealed interface Input {
         }
     }
 
-    /** The transport believes that what was lately sent to this server is lost. It may be wrong. */
+    /** The transport suspects that recent messages to this peer were lost. It may be wrong. */
     record Unreachable(NodeId peer) implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -139,8 +137,8 @@ public sealed interface Input {
     }
 
     /**
-     * The transport has evidence that this server's process is no more: its connection has ended, and its address refuses
-     * another. It may be wrong, or the process may be there again.
+     * The peer's process appears dead: its connection closed and its address refuses new ones. The report may be wrong,
+     * or the peer may have restarted since.
      */
     record PeerGone(NodeId peer) implements Input {
         @Override
@@ -150,10 +148,10 @@ public sealed interface Input {
     }
 
     /**
-     * A piece of a snapshot was read for a follower that needs it.
+     * The storage has read a snapshot chunk for a follower.
      *
-     * @param load what this answers
-     * @param data empty if the snapshot is no longer there, or cannot be read
+     * @param load the request
+     * @param data empty if the snapshot was deleted or is unreadable
      */
     record PieceLoaded(Load.Piece load, Optional<SnapshotBytes> data) implements Input {
         @Override
@@ -163,10 +161,10 @@ public sealed interface Input {
     }
 
     /**
-     * What became of the one piece in {@link SnapshotWork#piece}.
+     * The storage has handled the chunk in {@link SnapshotWork#piece}.
      *
-     * @param snapshot what it is a piece of
-     * @param received how much of it there is now; not durable yet
+     * @param snapshot the snapshot that the chunk belongs to
+     * @param received the bytes stored so far, which are not durable yet
      */
     record PieceStored(SnapshotInfo snapshot, long received) implements Input {
         @Override
@@ -175,7 +173,7 @@ public sealed interface Input {
         }
     }
 
-    /** All of a leader's snapshot is here, durable and visible in the storage, but not yet installed. */
+    /** A leader's snapshot is complete, durable and visible in the storage, but not yet installed. */
     record SnapshotReceived(SnapshotInfo snapshot) implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -184,11 +182,11 @@ public sealed interface Input {
     }
 
     /**
-     * The state machine was captured, and that is durable: entries that it covers may go.
+     * A local snapshot is durable, so the entries that it covers may be compacted.
      *
-     * @param trailingEntries how many of them to keep from now on, for followers that lag a little
-     * @param damagedIndex entries up to here are to go as soon as a snapshot covers them, as some of them are damaged on the
-     *     disk; 0 if none are
+     * @param trailingEntries how many covered entries to keep from now on, for lagging followers
+     * @param damagedIndex compact through this index as soon as a snapshot covers it, because entries up to it are
+     *     corrupt on disk; 0 if none are
      */
     record SnapshotTaken(SnapshotInfo snapshot, long trailingEntries, long damagedIndex) implements Input {
         @Override
@@ -198,15 +196,15 @@ public sealed interface Input {
     }
 
     /**
-     * An operator wants another membership. Answered by {@link Notice.ChangeDone}, {@link Notice.ChangeRefused} or
+     * An operator requests a membership change. The reply is {@link Notice.ChangeDone}, {@link Notice.ChangeRefused} or
      * {@link Notice.ChangeUnknown}.
      *
-     * @param request names it in the answer; never used before
-     * @param repeatable whether the change counts as made, or begun, if an earlier attempt has made or begun it
+     * @param request a unique id for the reply
+     * @param repeatable whether to accept steps that an earlier attempt has already begun or completed
      */
     record ChangeRequested(long request, MembershipChange change, boolean repeatable) implements Input {
 
-        /** A change that is refused unless each of its steps is still to be made. */
+        /** A change that is refused if any of its steps has already been made. */
         public ChangeRequested(long request, MembershipChange change) {
             this(request, change, false);
         }
@@ -218,10 +216,11 @@ public sealed interface Input {
     }
 
     /**
-     * An operator wants another leader. Answered by {@link Notice.TransferDone} or {@link Notice.ChangeRefused}.
+     * An operator requests a leadership transfer. The reply is {@link Notice.TransferDone} or
+     * {@link Notice.ChangeRefused}.
      *
-     * @param request names it in the answer; never used before
-     * @param target who shall lead; if empty, whoever is fit for it
+     * @param request a unique id for the reply
+     * @param target the next leader; if empty, the leader chooses
      */
     record TransferRequested(long request, Optional<NodeId> target) implements Input {
         @Override
@@ -230,7 +229,7 @@ public sealed interface Input {
         }
     }
 
-    /** From now on the server asks if it could win before it starts an election, or does not. */
+    /** Turns PreVote on or off. */
     record PreVoteSwitched(boolean on) implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -238,7 +237,7 @@ public sealed interface Input {
         }
     }
 
-    /** From now on so much may be on its way to each follower. What is on its way already is not called back. */
+    /** Sets the send window of every follower. Messages already in flight are unaffected. */
     record WindowChanged(SendWindow window) implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -254,7 +253,7 @@ public sealed interface Input {
         }
     }
 
-    /** Stops the heartbeat and election timers. Leases and the promises behind them run on. */
+    /** Stops the heartbeat and election timers. Leases and lease promises still expire as usual. */
     record Quiesced() implements FromHost {}
 
     /**

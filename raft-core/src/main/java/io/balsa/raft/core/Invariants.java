@@ -5,8 +5,8 @@ import io.balsa.raft.cluster.RaftRole;
 import java.util.Optional;
 
 /**
- * What must hold in any state of a server, and between two that follow one another. Checked after every step when
- * assertions are on. What must hold between servers is the simulator's to check.
+ * Checks a server's invariants, within one state and between consecutive states. It runs after every step when
+ * assertions are enabled. The simulator checks the invariants that span servers.
  */
 final class Invariants {
 
@@ -29,7 +29,7 @@ final class Invariants {
         lastIndex = log.lastIndex();
     }
 
-    /** True, or an error that says what does not hold. */
+    /** Returns true, for use in an {@code assert}, or throws {@link SafetyViolation}. */
     boolean hold() {
         holdInAnyState();
         holdBetweenStates();

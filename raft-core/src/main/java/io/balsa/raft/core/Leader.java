@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Takes proposals and reads, replicates, and decides what is committed (section 3.5, 3.6, 6.4). */
+/** The role that accepts proposals and reads, replicates the log and commits entries (sections 3.5, 3.6 and 6.4). */
 final class Leader extends Role {
 
     private static final int FULL_DISK_TRIAL = 3; // election timeouts
@@ -38,10 +38,10 @@ final class Leader extends Role {
     private final Optional<NodeId> self;
     private final long electedNanos;
     private long heartbeatDeadlineNanos;
-    private long quorumDeadlineNanos; // as last computed; within one membership it only moves later
+    private long quorumDeadlineNanos; // cached; within one membership it only moves later
     private long quorumMembershipIndex = -1;
-    private long round; // of heartbeats
-    private long committedMembershipIndex = -1; // of the one in effect, once that is committed in this term
+    private long round; // the latest heartbeat round
+    private long committedMembershipIndex = -1; // of the latest membership seen committed in this term
 
     Leader(RaftCore core) {
         super(core);
@@ -67,7 +67,7 @@ final class Leader extends Role {
         return self;
     }
 
-    /** Its own voice: a healthy leader is not voted out of office. An unhealthy one steps down by itself. */
+    /** Always true, so that candidates cannot depose a healthy leader. An unhealthy one steps down by itself. */
     @Override
     boolean hearsLeader() {
         return true;
@@ -84,8 +84,8 @@ final class Leader extends Role {
     }
 
     /**
-     * "Each leader commits a blank no-op entry into the log at the start of its term" (section 6.4): what earlier leaders
-     * left uncommitted is committed with it, and reads wait for it.
+     * "Each leader commits a blank no-op entry into the log at the start of its term" (section 6.4). It commits the
+     * entries left by earlier leaders, and reads wait for it.
      */
     @Override
     void begin() {
@@ -104,8 +104,7 @@ final class Leader extends Role {
     void onTimePassed() {
         transfer.onTimePassed();
         if (core.disk().isSlow(core.nowNanos()) && !core.candidacy().isOnlyVoter()) {
-            // What it proposes cannot become durable here, and its heartbeats would keep those from leading who can do
-            // better.
+            // This leader cannot persist entries, and its heartbeats would prevent a healthier server's election.
             core.becomeFollower(null);
         } else if (core.settings().checkQuorum() && core.nowNanos() - quorumDeadlineNanos() >= 0) {
             // "A leader steps down if an election timeout elapses without a successful round of heartbeats to a
@@ -132,7 +131,9 @@ final class Leader extends Role {
                         >= FULL_DISK_TRIAL * core.settings().electionTimeoutNanos();
     }
 
-    /** When a majority will have been silent for an election timeout. Exact only if that is before the next heartbeat. */
+    /**
+     * The time at which a majority will have been silent for an election timeout. Exact only before the next heartbeat.
+     */
     private long quorumDeadlineNanos() {
         if (quorumMembershipIndex != log.membershipIndex()
                 || quorumDeadlineNanos - heartbeatDeadlineNanos < 0
@@ -144,7 +145,7 @@ final class Leader extends Role {
     }
 
     private long exactQuorumDeadlineNanos() {
-        // Counted back from now, so that the comparison holds for a clock of any origin.
+        // Times are relative to now, so that they compare correctly for any clock origin.
         long silence = -Quorum.highestReached(
                 log.membership(), id -> id.equals(core.self()) ? 0 : replicator.lastHeardNanos(id) - core.nowNanos());
         return core.nowNanos() - silence + core.settings().electionTimeoutNanos();
@@ -197,7 +198,7 @@ final class Leader extends Role {
         }
     }
 
-    /** As many as fit into one message, and at least one. */
+    /** The number of commands that fit into one message; at least one. */
     private int countForOneRun(List<byte[]> commands, int from) {
         long size = EntryRun.HEADER_BYTES;
         int count = 0;
@@ -216,7 +217,7 @@ final class Leader extends Role {
         quota.add(run.lastIndex(), run.sizeBytes());
     }
 
-    /** Appends a membership, which is in effect from now on (section 4.1). */
+    /** Appends a membership, which takes effect immediately (section 4.1). */
     void append(Membership membership) {
         append(EntryRun.of(
                 log.lastIndex() + 1, core.currentTerm(), EntryKind.MEMBERSHIP, List.of(membership.encode())));
@@ -258,8 +259,8 @@ final class Leader extends Role {
     }
 
     /**
-     * "A leader that is removed from the configuration steps down once the C_new entry is committed" (section 4.2.2), and
-     * lets somebody else begin at once.
+     * "A leader that is removed from the configuration steps down once the C_new entry is committed" (section 4.2.2).
+     * It first asks a successor to campaign, which saves an election timeout.
      */
     private void onMembershipCommitted() {
         replicator.onMembershipCommitted();
@@ -291,7 +292,7 @@ final class Leader extends Role {
         }
     }
 
-    /** Followers that are getting a snapshot need the entries after it. */
+    /** Followers that are receiving a snapshot need the entries after it. */
     @Override
     long compactableTo(long index) {
         return replicator.feeder().compactableTo(replicator.followers(), index);
@@ -322,13 +323,13 @@ final class Leader extends Role {
         }
     }
 
-    /** The latest round of heartbeats that a quorum has answered. */
+    /** The latest heartbeat round that a quorum has acknowledged. */
     private long confirmedRound() {
         return Quorum.highestReached(
                 log.membership(), id -> id.equals(core.self()) ? round : replicator.confirmedRound(id));
     }
 
-    /** The latest that a quorum has answered with the promise that a lease rests on. */
+    /** The latest heartbeat round that a quorum has acknowledged with a lease promise. */
     private long leaseRound() {
         return Quorum.highestReached(
                 log.membership(), id -> id.equals(core.self()) ? round : replicator.leaseRound(id));
@@ -341,7 +342,7 @@ final class Leader extends Role {
         }
     }
 
-    /** One round of heartbeats for all reads that came since the last one, one look at each follower for all that is new. */
+    /** Starts one heartbeat round for all new reads, and sends all new entries to each follower together. */
     @Override
     void settle() {
         if (commitment.hasCommittedInTerm() && reads.startRound(round + 1)) {
@@ -391,7 +392,7 @@ final class Leader extends Role {
         }
     }
 
-    // --- what another leader would say ---
+    // --- messages from a second leader ---
 
     @Override
     public void onAppendEntries(AppendEntries request) {
@@ -417,7 +418,7 @@ final class Leader extends Role {
     @Override
     void onChangeRequested(Input.ChangeRequested input) {
         changer.onRequested(input);
-        advanceCommit(); // where fewer votes are needed, what is there may do
+        advanceCommit(); // a smaller quorum may already hold the pending entries
     }
 
     @Override
@@ -479,7 +480,6 @@ final class Leader extends Role {
         return replicator.progress();
     }
 
-    /** What the leader knows of its followers. */
     Collection<Progress> followers() {
         return replicator.followers();
     }

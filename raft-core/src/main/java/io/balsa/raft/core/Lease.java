@@ -1,39 +1,39 @@
 package io.balsa.raft.core;
 
 /**
- * For how long the leader may read without asking: a follower that answered a round of heartbeats votes for nobody else
- * before an election timeout has passed since it heard that round, and so since the round was sent (section 6.4.1). Counted
- * from the sending, never from the answer.
+ * The period in which a leader may read without a quorum round (section 6.4.1). A follower that acknowledges a
+ * heartbeat withholds its vote for an election timeout after receiving it. The lease therefore counts from when the
+ * round was sent, never from the reply.
  */
 final class Lease {
 
-    private static final int ROUNDS = 4096; // as many are under way if each duty cycle brings reads
+    private static final int ROUNDS = 4096; // outstanding rounds, if every duty cycle brings reads
     private static final int HOSTED_ROUNDS = 64; // beyond these, a read falls back to a quorum round
 
     private final long nanos;
     private final long[] sentNanos;
-    private boolean given; // away
+    private boolean given; // for a leadership transfer
 
     Lease(CoreOptions options) {
         nanos = options.leaseNanos();
         sentNanos = new long[nanos == 0 ? 1 : options.hosted() ? HOSTED_ROUNDS : ROUNDS];
     }
 
-    /** A round of heartbeats is being sent. */
+    /** Records when a heartbeat round is sent. */
     void roundBegins(long round, long nowNanos) {
         sentNanos[(int) (round % sentNanos.length)] = nowNanos;
     }
 
-    /** The leader has asked another server to lead, which may happen at any time from now on, in this term for good. */
+    /** Gives up the lease for the rest of the term: the target of a transfer may be elected at any time from now on. */
     void giveAway() {
         given = true;
     }
 
     /**
-     * Whether it holds.
+     * Whether the lease is valid now.
      *
-     * @param confirmed the latest round that a quorum has answered
-     * @param latest the latest round
+     * @param confirmed the latest round that a quorum has acknowledged
+     * @param latest the latest round sent
      */
     boolean holds(long confirmed, long latest, long nowNanos) {
         return nanos > 0
@@ -43,7 +43,7 @@ final class Lease {
                 && nowNanos - untilNanos(confirmed) < 0;
     }
 
-    /** Until when it holds, by the round that a quorum has answered. */
+    /** The expiry of the lease that this confirmed round grants. */
     long untilNanos(long confirmed) {
         return sentNanos[(int) (confirmed % sentNanos.length)] + nanos;
     }

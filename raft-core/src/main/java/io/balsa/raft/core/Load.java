@@ -3,29 +3,21 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.SnapshotInfo;
 
-/** A follower needs something that only the storage has. There is one load at a time for each follower. */
+/** A request to read data from the storage for a follower. Each follower has at most one load outstanding. */
 public sealed interface Load {
 
-    /** For whom. */
+    /** The follower that needs the data. */
     NodeId follower();
 
     /**
-     * Entries that the core no longer holds: read them and step {@link Input.Loaded}.
+     * Entries that are no longer cached. Read them and step {@link Input.Loaded}.
      *
-     * @param follower for whom
-     * @param fromIndex index of the first entry wanted
-     * @param toIndex index of the last entry wanted; all of them are durable
-     * @param maxBytes after how many bytes to stop, if there was at least one entry
+     * @param fromIndex the first index to read
+     * @param toIndex the last index to read; all entries up to it are durable
+     * @param maxBytes the size limit; at least one entry is read
      */
     record Entries(NodeId follower, long fromIndex, long toIndex, int maxBytes) implements Load {}
 
-    /**
-     * A piece of a snapshot: read it and step {@link Input.PieceLoaded}.
-     *
-     * @param follower for whom
-     * @param snapshot of what
-     * @param offset where it begins
-     * @param length how long it is
-     */
+    /** A byte range of a snapshot. Read it and step {@link Input.PieceLoaded}. */
     record Piece(NodeId follower, SnapshotInfo snapshot, long offset, int length) implements Load {}
 }

@@ -21,7 +21,7 @@ final class MembershipChanger {
 
     private static final int DEFERRAL_TIMEOUTS = 2;
 
-    /** A repeatable request that met a passing obstacle, and is tried again until its deadline. */
+    /** A repeatable request that was refused for a transient reason, and is retried until its deadline. */
     private record Deferred(Input.ChangeRequested input, long deadlineNanos) {}
 
     private final RaftCore core;
@@ -42,12 +42,12 @@ final class MembershipChanger {
         return wanted != null || (!waiting.isEmpty() && !isSettled());
     }
 
-    /** Whether no request is unanswered, and no change unfinished. */
+    /** Whether every request is answered and every change is complete. */
     boolean isIdle() {
         return waiting.isEmpty() && deferred.isEmpty() && isFree();
     }
 
-    /** Whether the membership may be changed now: the one in effect is committed, and so is an entry of the own term. */
+    /** Whether a change may be appended: the current membership and an entry of this term are both committed. */
     boolean isFree() {
         return wanted == null && isSettled() && leader.hasCommittedInTerm();
     }
@@ -76,7 +76,7 @@ final class MembershipChanger {
         }
     }
 
-    /** What a request meets just after an election or an interrupted attempt. */
+    /** Whether the refusal is transient, as just after an election or an interrupted attempt. */
     private static boolean isPassing(ChangeRefusal reason) {
         return reason == ChangeRefusal.CHANGE_IN_PROGRESS
                 || reason == ChangeRefusal.NOT_READY
@@ -161,7 +161,7 @@ final class MembershipChanger {
         return awaited;
     }
 
-    /** A full list never stands in the way of a repetition, a correction or a change that waits for no learner. */
+    /** A full list still admits a repetition, a correction, or a change that waits for no learner. */
     private void requireCapacity(MembershipChange change, List<NodeId> awaited) throws ChangedMembership.Impossible {
         if (waiting.size() >= MAX_WAITING
                 && !awaited.isEmpty()
@@ -181,7 +181,10 @@ final class MembershipChanger {
         }
     }
 
-    /** The callers of killed commands stay in the list, so a full one drops its oldest attempt at this change, or its oldest. */
+    /**
+     * Abandoned requests stay in the list, so a full list drops its oldest attempt at this change, or else its oldest
+     * entry.
+     */
     private void enqueue(PendingChange accepted) {
         if (waiting.size() >= MAX_WAITING) {
             PendingChange oldest = waiting.stream()
@@ -194,7 +197,7 @@ final class MembershipChanger {
         waiting.add(accepted);
     }
 
-    /** Makes, confirms or gives up an accepted change if it can, and returns whether it has. The leader must be free. */
+    /** Tries to append, confirm or fail an accepted change, and returns whether it did. Requires {@link #isFree}. */
     private boolean advance(PendingChange change) {
         Membership target;
         try {
@@ -232,7 +235,7 @@ final class MembershipChanger {
         return leader.isConfirmed(change.confirmingRound, change.awaited);
     }
 
-    /** The commit index has advanced: what was begun goes on, be it by an earlier leader. */
+    /** Continues a change after the commit index has advanced, including a change that an earlier leader began. */
     void onCommitted() {
         if (log.membershipIndex() > log.commitIndex() || !leader.hasCommittedInTerm()) {
             return;
@@ -256,7 +259,7 @@ final class MembershipChanger {
         }
     }
 
-    /** Goes on with the changes that wait, oldest first. */
+    /** Advances the waiting changes, oldest first, and retries the deferred ones. */
     void settle() {
         for (int i = 0; i < waiting.size() && isFree(); i++) {
             if (advance(waiting.get(i))) {
@@ -287,7 +290,7 @@ final class MembershipChanger {
         return oldestNanos - deadlineNanos < 0 ? oldestNanos : deadlineNanos;
     }
 
-    /** This server leads no more. A request that has appended nothing can safely go to the next leader. */
+    /** Answers all requests when the leader steps down. One that has appended nothing is safe to retry elsewhere. */
     void end() {
         if (wanted != null) {
             core.tell(new Notice.ChangeUnknown(wanted.input.request()));

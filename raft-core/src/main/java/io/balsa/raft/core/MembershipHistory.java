@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which membership is in effect: "a server always uses the latest configuration in its log, regardless of whether the
- * entry is committed" (section 4.1), so when the end of the log is dropped, the one before comes back. Where the log begins
- * after a snapshot, the snapshot's membership is the one before (section 5.1).
+ * The memberships in the log. "A server always uses the latest configuration in its log, regardless of whether the
+ * entry is committed" (section 4.1), so truncation restores the previous one. After compaction, the history starts with
+ * the snapshot's membership (section 5.1).
  */
 final class MembershipHistory {
 
-    /** A membership, and where it stands. */
+    /** A membership and its log index. */
     record Row(long index, Membership membership) {}
 
     private final List<Row> rows = new ArrayList<>(); // the first is committed, and is never dropped
-    private final List<NodeId> former = new ArrayList<>(); // members that compacted rows had, oldest first
+    private final List<NodeId> former = new ArrayList<>(); // members seen only in dropped rows, oldest first
 
     MembershipHistory(StoredState stored) {
         rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.initialMembership())));
@@ -49,7 +49,7 @@ final class MembershipHistory {
         return rows.get(rows.size() - 1);
     }
 
-    /** The latest that does not stand above this index. */
+    /** The latest membership at or below this index. */
     Row asOf(long index) {
         int row = rows.size() - 1;
         while (row > 0 && rows.get(row).index > index) {
@@ -58,7 +58,7 @@ final class MembershipHistory {
         return rows.get(row);
     }
 
-    /** Whether this server is the only voter of each of them. */
+    /** Whether this server is the only voter in every retained membership. */
     boolean neverHadAnotherVoter(NodeId id) {
         return rows.stream()
                 .map(Row::membership)
@@ -81,14 +81,14 @@ final class MembershipHistory {
         }
     }
 
-    /** What stands at or below this index is committed, and only the last of it is needed. */
+    /** Drops all but the latest of the memberships at or below this committed index. */
     void compactTo(long index) {
         while (rows.size() > 1 && rows.get(1).index <= index) {
             rememberFormer(rows.remove(0).membership, rows.get(0).membership);
         }
     }
 
-    /** The log is gone, uncommitted memberships with it; the snapshot's is in effect. */
+    /** Replaces the history, including uncommitted memberships, with the membership of an installed snapshot. */
     void resetTo(SnapshotInfo snapshot) {
         rows.forEach(row -> rememberFormer(row.membership, snapshot.membership()));
         rows.clear();

@@ -6,18 +6,18 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import java.util.Optional;
 
-/** Something that the runtime wants to know, because somebody waits for it or watches. */
+/** A result or state change that the core reports to the runtime. */
 public sealed interface Notice {
 
-    /** Calls the one method of {@code handler} that is meant for this kind of notice. */
+    /** Calls the method of {@code handler} for this kind of notice. */
     void dispatch(Handler handler);
 
     /**
-     * The first {@code count} commands of a batch are in the log.
+     * The first {@code count} commands of a batch were appended to the log.
      *
      * @param batch the {@link Input.Proposed#batch}
-     * @param firstIndex index of the first of them; they follow one another
-     * @param term of all of them
+     * @param firstIndex the index of the first command; the others follow consecutively
+     * @param term the term of the entries
      */
     record Appended(long batch, long firstIndex, long term, int count) implements Notice {
         @Override
@@ -27,7 +27,7 @@ public sealed interface Notice {
     }
 
     /**
-     * The commands of a batch from the one at {@code from} (counted from 0) on were not taken.
+     * The commands of a batch from the zero-based position {@code from} on were refused.
      *
      * @param batch the {@link Input.Proposed#batch}
      */
@@ -39,7 +39,7 @@ public sealed interface Notice {
     }
 
     /**
-     * Whoever has applied {@code index} may serve the read.
+     * The read may be served once {@code index} is applied.
      *
      * @param read the {@link Input.ReadRequested#read}
      */
@@ -63,8 +63,8 @@ public sealed interface Notice {
     }
 
     /**
-     * This server, which leads, may serve the read from its lease: whoever has applied {@code index} may, if it is not yet
-     * {@code untilNanos} after the state machine was read. Else it asks again, without the lease.
+     * The leader may serve the read from its lease once {@code index} is applied. The result is valid only if the query
+     * finishes before {@code untilNanos}; otherwise the runtime repeats the read without the lease.
      *
      * @param read the {@link Input.ReadRequested#read}
      * @param untilNanos on the clock of {@link Input.TimePassed#nowNanos}
@@ -76,7 +76,7 @@ public sealed interface Notice {
         }
     }
 
-    /** The server has another role, another term or another leader than before. */
+    /** The server's role, term or leader has changed. */
     record RoleChanged(RaftRole role, long term, Optional<NodeId> leader) implements Notice {
         @Override
         public void dispatch(Handler handler) {
@@ -85,9 +85,9 @@ public sealed interface Notice {
     }
 
     /**
-     * Another membership is in effect, because its entry was appended or a later one was dropped.
+     * The membership has changed, because its entry was appended or a later one was truncated.
      *
-     * @param index where in the log it stands
+     * @param index the membership's log index
      */
     record MembershipChanged(Membership membership, long index) implements Notice {
         @Override
@@ -100,7 +100,7 @@ public sealed interface Notice {
      * The change is committed, and the joint phase, if there was one, is over.
      *
      * @param request the {@link Input.ChangeRequested#request}
-     * @param index where in the log the membership stands
+     * @param index the membership's log index
      */
     record ChangeDone(long request, Membership membership, long index) implements Notice {
         @Override
@@ -110,7 +110,7 @@ public sealed interface Notice {
     }
 
     /**
-     * Nothing was changed, or not what was asked for.
+     * The requested change or transfer was not made.
      *
      * @param request the {@link Input.ChangeRequested#request} or {@link Input.TransferRequested#request}
      */
@@ -122,7 +122,7 @@ public sealed interface Notice {
     }
 
     /**
-     * This server has lost its leadership before it learned what became of the change.
+     * The outcome of the change is unknown, for example because the leader stepped down first.
      *
      * @param request the {@link Input.ChangeRequested#request}
      */
@@ -134,10 +134,10 @@ public sealed interface Notice {
     }
 
     /**
-     * Another server leads.
+     * Another server has become the leader.
      *
      * @param request the {@link Input.TransferRequested#request}
-     * @param leader who; not necessarily who was wanted
+     * @param leader the new leader, which may differ from the requested target
      */
     record TransferDone(long request, NodeId leader) implements Notice {
         @Override
@@ -147,10 +147,10 @@ public sealed interface Notice {
     }
 
     /**
-     * A server that was heard before was not heard for long, or is heard again. Told by the leader.
+     * The leader reports that a peer has fallen silent, or is responding again.
      *
-     * @param silent whether it is silent now
-     * @param forNanos how long ago it was heard
+     * @param silent whether the peer is silent now
+     * @param forNanos the time since its last message
      */
     record PeerSilence(NodeId peer, boolean silent, long forNanos) implements Notice {
         @Override
@@ -160,8 +160,8 @@ public sealed interface Notice {
     }
 
     /**
-     * A member has come back with another store than the cluster knows: it has forgotten what it voted and acknowledged.
-     * Told by the leader, which takes its vote away until it has caught up.
+     * A member has replied from another store than the membership records, so it has lost its votes and entries. The
+     * leader demotes it until it has caught up.
      */
     record StoreLost(NodeId peer, long knownStoreId, long storeId) implements Notice {
         @Override
@@ -170,15 +170,15 @@ public sealed interface Notice {
         }
     }
 
-    /** Why a request was not taken. */
+    /** Why a request was refused. */
     enum Refusal {
-        /** This server does not lead; whether it knows who does stands in {@link Ready#leader}. */
+        /** This server is not the leader. {@link Ready#leader} names the leader, if known. */
         NOT_LEADER,
-        /** Too many bytes wait to be committed. */
+        /** Too many bytes are uncommitted or waiting for the disk. */
         OVERLOADED,
         /** The leader's disk is full. */
         DISK_FULL,
-        /** The leadership is being handed over. */
+        /** A leadership transfer is in progress. */
         TRANSFER_IN_PROGRESS,
         /** The leader did not answer in time. */
         TIMED_OUT

@@ -6,7 +6,7 @@ import io.balsa.raft.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what goes into the next {@link Ready}; holds back, by their type, the messages that must wait for the disk. */
+/** Collects the output for the next {@link Ready}. {@link AfterSync} messages are kept apart, to wait for the disk. */
 final class Outbox {
 
     private final List<Message> messages = new ArrayList<>();
@@ -34,7 +34,7 @@ final class Outbox {
         notices.add(notice);
     }
 
-    /** Entries from {@code index} on were dropped: what acknowledges them must not be said any more. */
+    /** Drops unsent acknowledgements of entries from {@code index} on, which were truncated. */
     void dropAcknowledgementsFrom(long index) {
         messagesAfterSync.removeIf(
                 message -> message instanceof AppendEntriesAccepted accepted && accepted.matchIndex() >= index);
@@ -44,7 +44,7 @@ final class Outbox {
         return Lists.drain(messages);
     }
 
-    /** Without those of an earlier term than the current one, which nobody waits for any more. */
+    /** Takes the messages that wait for the disk, except obsolete ones from earlier terms. */
     List<AfterSync> takeMessagesAfterSync(long currentTerm) {
         messagesAfterSync.removeIf(message -> message.term() < currentTerm);
         return Lists.drain(messagesAfterSync);

@@ -3,12 +3,12 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * What a leader knows of another server.
+ * A leader's view of one follower, for status reports.
  *
- * @param matchIndex up to where it has the log, on its disk
- * @param silentNanos how long ago it was heard
- * @param receivesSnapshot whether a snapshot is on its way to it
- * @param isLeaving whether it is no member any more
+ * @param matchIndex the highest index known to be durable on the follower
+ * @param silentNanos the time since its last message
+ * @param receivesSnapshot whether a snapshot is being sent to it
+ * @param isLeaving whether it has been removed from the membership
  * @param storeId the store that it last replied from; 0 if unknown
  * @param confirmedRound the latest heartbeat round that it replied to
  * @param leaseRound the latest round for which it promised not to vote

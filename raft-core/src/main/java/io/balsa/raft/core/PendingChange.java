@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A membership change that a leader has accepted. Other changes may pass it while it waits for its new voters. */
+/** A membership change that a leader has accepted. Other changes may overtake it while it waits for its new voters. */
 final class PendingChange {
 
     final Input.ChangeRequested input;
@@ -17,7 +17,7 @@ final class PendingChange {
     /** The members that must be able to vote before the change is made, or reported as made. */
     final SortedSet<NodeId> awaited = new TreeSet<>();
 
-    /** Whether it has appended a membership, so that it can no longer be said to have had no effect. */
+    /** Whether the change has appended a membership, and so can no longer be reported as having had no effect. */
     boolean appended;
 
     /** The heartbeat round that confirms that nothing remains to do; 0 until that is needed. */
@@ -28,7 +28,7 @@ final class PendingChange {
     private Membership target;
     private long targetIndex; // of the membership that the target was computed from
 
-    /** The leader's log must already have the newcomers as learners. */
+    /** The leader's log must already list the new voters as learners. */
     PendingChange(Input.ChangeRequested input, RaftLog log, Membership requested, long deadlineNanos) {
         this.input = input;
         this.deadlineNanos = deadlineNanos;
@@ -39,9 +39,9 @@ final class PendingChange {
     }
 
     /**
-     * What the change makes of the membership in effect.
+     * The result of applying the change to the current membership.
      *
-     * @throws ChangedMembership.Impossible if the changes that have passed it rule it out
+     * @throws ChangedMembership.Impossible if a change that overtook this one rules it out
      */
     Membership target(RaftLog log) throws ChangedMembership.Impossible {
         if (targetIndex != log.membershipIndex()) {
@@ -59,8 +59,8 @@ final class PendingChange {
     }
 
     /**
-     * Whether a later change has other plans for a server that this one names. A correction must never run beside the change
-     * that it corrects: two replacements by one newcomer would remove two voters.
+     * Whether a later change conflicts with this one over a server that both name. A correction must never run beside
+     * the change that it corrects: two replacements by one newcomer would remove two voters.
      */
     boolean isContradictedBy(MembershipChange later, Membership inEffect) {
         List<MembershipChange.Step> own = input.change().steps();

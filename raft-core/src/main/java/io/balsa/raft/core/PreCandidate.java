@@ -8,8 +8,8 @@ import io.balsa.raft.message.PreVoteReply;
 import java.util.Comparator;
 
 /**
- * Asks whether an election could be won, and changes nothing before that: "a candidate only increments its term if it
- * first learns from a majority of the cluster that they would be willing to grant the candidate their votes"
+ * The role that tests whether an election could be won, without changing any state: "a candidate only increments its
+ * term if it first learns from a majority of the cluster that they would be willing to grant the candidate their votes"
  * (section 9.6).
  */
 final class PreCandidate extends Campaigner {
@@ -23,7 +23,7 @@ final class PreCandidate extends Campaigner {
         return RaftRole.PRE_CANDIDATE;
     }
 
-    /** The own answer promises nothing, so it counts at once; it may be a majority all by itself. */
+    /** A pre-vote needs no persistence, so the server's own counts immediately. It may be a majority on its own. */
     @Override
     void begin() {
         super.begin();
@@ -36,15 +36,15 @@ final class PreCandidate extends Campaigner {
     }
 
     /**
-     * Two candidacies in one term ask the same, and the answer to the first may come in the second. It would be true but
-     * late, and promises nothing: late consent leads to an election for which nobody votes who has heard a leader since;
-     * late refusals cost an election timeout.
+     * A reply to an earlier pre-vote of the same term is indistinguishable, and counts. That is safe, because a
+     * pre-vote promises nothing. A late grant starts an election that voters with a live leader ignore, and late
+     * refusals cost an election timeout.
      */
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
         if (core.candidacy().isRemovedBy(reply.removedAt())) {
             core.candidacy().removed();
-        } else if (reply.requestTerm() == core.currentTerm()) { // else it is the answer to an earlier question
+        } else if (reply.requestTerm() == core.currentTerm()) { // ignore replies from earlier terms
             count(reply.from(), reply.granted());
         }
     }

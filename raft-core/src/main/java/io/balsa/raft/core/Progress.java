@@ -5,7 +5,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One follower as the leader knows it: {@code nextIndex} and {@code matchIndex} of figure 3.1, and what may be sent to it.
+ * The leader's state for one follower: {@code nextIndex} and {@code matchIndex} of figure 3.1, and what may be sent to it.
  *
  * <pre>
  *              accepted                        accepted
@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  *     ^  <------------------      |
  *     |   rejected, unreachable   |
  *     |                           |
- *     |  has what the log begins  |   needs what the log no longer has
- *     +-------- after ------- SNAPSHOT <---- from either
+ *     |  has the snapshot        | needs compacted entries
+ *     +---------------------- SNAPSHOT <---- from either
  * </pre>
  */
 final class Progress {
 
-    /** How to talk to a follower. */
+    /** How the leader replicates to a follower. */
     enum Mode {
-        /** One AppendEntries at a time, until it is known where the logs agree. */
+        /** One AppendEntries at a time, until the leader finds where the logs match. */
         PROBE,
-        /** A stream of AppendEntries, each sent in the belief that those before it arrive. */
+        /** Pipelined AppendEntries, each sent without waiting for the previous reply. */
         REPLICATE,
-        /** No entries: the log no longer has what the follower needs next, and a snapshot is on its way to it. */
+        /** No entries are sent: the next one was compacted, so the follower is receiving a snapshot. */
         SNAPSHOT
     }
 
@@ -35,30 +35,30 @@ final class Progress {
     private Mode mode = Mode.PROBE;
     private long matchIndex;
     private long nextIndex;
-    private boolean awaitsProbe; // PROBE: the one message is on its way
+    private boolean awaitsProbe; // in PROBE mode, the one message is in flight
     private boolean awaitsLoad; // old entries are being read
-    private boolean loadFailed; // they could not be read: not before the next heartbeat again
+    private boolean loadFailed; // the read failed; retry after the next heartbeat
     private long lastHeardNanos;
     private long lastCountedNanos;
     private long confirmedRound;
-    private long leaseRound; // the same of those answers that promise something
+    private long leaseRound; // the latest round confirmed with a lease promise
     private long lastExchangeNanos;
-    private long storeId; // 0 until it has told
+    private long storeId; // 0 until the follower reports it
     private long formerStoreId; // before it was removed and added again; 0 if there is none
-    private long storeHeardInRound; // the leader's latest round of heartbeats when it last answered from that store
-    private boolean forgetful; // its store is not the one that the membership knows
+    private long storeHeardInRound; // the leader's heartbeat round at the last reply from that store
+    private boolean forgetful; // its store differs from the one in the membership
     private boolean silenceTold;
     private boolean leaving;
     private boolean leavingTimed;
     private long leavesAtNanos;
-    private @Nullable SnapshotTransfer transfer; // SNAPSHOT
-    private @Nullable Rejoining rejoining; // after it, until it has caught up
+    private @Nullable SnapshotTransfer transfer; // set in SNAPSHOT mode
+    private @Nullable Rejoining rejoining; // set after a snapshot, until the follower has caught up
 
     Progress(NodeId id, long nextIndex, long nowNanos, CoreSettings settings) {
         this.id = id;
         this.nextIndex = nextIndex;
         this.lastExchangeNanos = nowNanos;
-        this.lastHeardNanos = nowNanos; // a grace: it had no chance to answer yet
+        this.lastHeardNanos = nowNanos; // a grace period for the first reply
         this.lastCountedNanos = nowNanos;
         this.catchUp = new CatchUp(nextIndex - 1, nowNanos, settings.electionTimeoutNanos());
     }
@@ -95,7 +95,7 @@ final class Progress {
         return leaseRound;
     }
 
-    /** Whether nothing may be sent but heartbeats, for the moment. */
+    /** Whether only heartbeats may be sent for now. */
     boolean isPaused(SendWindow window) {
         return switch (mode) {
             case PROBE -> awaitsProbe || awaitsLoad;
@@ -104,7 +104,7 @@ final class Progress {
         };
     }
 
-    /** The last entry that may be on its way now: all that were sent and not acknowledged count. */
+    /** The highest index that the window allows to be in flight, counting all unacknowledged entries. */
     long lastWithin(SendWindow window) {
         return (mode == Mode.REPLICATE ? matchIndex : nextIndex - 1) + window.maxEntries();
     }
@@ -114,20 +114,21 @@ final class Progress {
         lastCountedNanos = forgetful ? lastCountedNanos : nowNanos;
     }
 
-    /** When it was last heard as one whose voice counts: for a while, that still keeps a leader in office. */
+    /** The time of the last reply that counts for CheckQuorum. Replies after a lost store do not. */
     long lastCountedNanos() {
         return lastCountedNanos;
     }
 
-    // --- whether it counts ---
+    // --- store identity ---
 
     /**
-     * Whether an answer from this store is of the follower as it is, as far as that can be known. Of two stores of one
-     * follower the one that was lost may be heard last, as messages are late. But a heartbeat that left after the one was
-     * heard is answered only by who is alive later: that proves which is the present one, and nothing else does. Nor is a
-     * proof needed of a store other than the membership's: that was written down before this leader sent anything.
+     * Whether a reply from this store comes from the follower's current incarnation, as far as the leader can know.
      *
-     * @param answeredRound the round of the heartbeat that is answered; 0 if it is something else
+     * <p>A delayed reply from a lost store may arrive after one from its replacement. Only a reply to a heartbeat sent
+     * after the known store was last heard from proves that another store is newer. The first store to reply needs no
+     * proof, even if the membership records another: that record predates all messages of this leader.
+     *
+     * @param answeredRound the heartbeat round that the reply acknowledges; 0 for other replies
      */
     boolean isOfPresentStore(long store, long answeredRound) {
         boolean isFirst = storeId == 0 && store != formerStoreId;
@@ -135,12 +136,12 @@ final class Progress {
     }
 
     /**
-     * The follower has answered from its {@linkplain #isOfPresentStore present} store.
+     * Records a reply from the follower's {@linkplain #isOfPresentStore current} store.
      *
-     * @param store 0 if it does not say
-     * @param known the store that the membership says it has; 0 if it does not say
-     * @param latestRound of the heartbeats that the leader has sent
-     * @return whether the follower is found to have forgotten what it promised
+     * @param store the store id in the reply; 0 if absent
+     * @param known the store id in the membership; 0 if absent
+     * @param latestRound the leader's latest heartbeat round
+     * @return whether this reply reveals that the follower has lost its store
      */
     boolean answersFrom(long store, long known, long latestRound) {
         storeHeardInRound = latestRound;
@@ -161,33 +162,33 @@ final class Progress {
         return another;
     }
 
-    /** The store it last answered from; 0 if it has not told. */
+    /** The store that the follower last replied from; 0 if unknown. */
     long storeId() {
         return storeId;
     }
 
-    /** Whether its votes and acknowledgements must not count, because its store is not the one that made promises. */
+    /** Whether the follower has lost its recorded store, so that its votes and acknowledgements must not count. */
     boolean isForgetful() {
         return forgetful;
     }
 
-    /** The membership knows its store now. */
+    /** Compares the follower's store with the one that a new membership records. */
     void isKnownAs(long known) {
         forgetful = known != 0 && storeId != 0 && known != storeId;
     }
 
-    /** Whether it could vote without holding the cluster up. */
+    /** Whether the follower could vote without delaying commits. */
     boolean hasCaughtUp(long lastIndex, long nowNanos) {
         return catchUp.isDone(matchIndex, lastIndex, nowNanos);
     }
 
-    /** The log grows, and the follower has what it has. */
+    /** Updates the catch-up state against the leader's current last index. */
     void observe(long lastIndex, long nowNanos) {
         catchUp.reached(matchIndex, lastIndex, nowNanos);
         rejoining = matchIndex >= lastIndex ? null : rejoining;
     }
 
-    // --- whether it is there ---
+    // --- silence and removal ---
 
     boolean isSilenceTold() {
         return silenceTold;
@@ -197,13 +198,13 @@ final class Progress {
         silenceTold = told;
     }
 
-    /** It is no member any more, but is still told of that. */
+    /** Marks the follower as removed. Replication continues, so that it learns of the removal. */
     void leave() {
         leaving = true;
         leavingTimed = false;
     }
 
-    /** That is committed, and from then on it is left alone. */
+    /** Sets the time at which replication to a removed follower stops, once the removal is committed. */
     void leaveAt(long nanos) {
         if (leaving && !leavingTimed) {
             leavingTimed = true;
@@ -211,7 +212,7 @@ final class Progress {
         }
     }
 
-    /** Whether it is no member any more. */
+    /** Whether the follower has been removed from the membership. */
     boolean isLeaving() {
         return leaving;
     }
@@ -226,15 +227,15 @@ final class Progress {
         storeHeardInRound = latestRound;
     }
 
-    // --- what it answers ---
+    // --- replication ---
 
-    /** @param bound whether it votes for nobody else as long as a lease lasts */
+    /** Records a heartbeat reply, which includes a lease promise if {@code bound}. */
     void confirm(long round, boolean bound) {
         confirmedRound = Math.max(confirmedRound, round);
         leaseRound = bound ? Math.max(leaseRound, round) : leaseRound;
     }
 
-    /** Entries up to {@code lastIndex} were sent, or none and {@code lastIndex} is the previous index. */
+    /** Records a sent AppendEntries. For an empty one, {@code lastIndex} is its previous index. */
     void sent(long lastIndex, long bytes) {
         if (mode == Mode.PROBE) {
             awaitsProbe = true;
@@ -246,7 +247,7 @@ final class Progress {
         nextIndex = lastIndex + 1;
     }
 
-    /** The follower has everything up to {@code index} on its disk; an old answer changes nothing. */
+    /** Records that the follower's log is durable up to {@code index}. A stale reply changes nothing. */
     void accepted(long index) {
         matchIndex = Math.max(matchIndex, index);
         inflight.freeUpTo(index);
@@ -259,13 +260,13 @@ final class Progress {
     }
 
     /**
-     * The follower has no entry that matches the one at {@code rejectedIndex}.
+     * Records that the follower has no entry matching the one at {@code rejectedIndex}.
      *
-     * @param agreement the highest index at which the logs may agree
-     * @return whether this was news, and another try is due
+     * @param agreement the highest index at which the logs may match
+     * @return whether the rejection was current, so that a new probe is due
      */
     boolean rejected(long rejectedIndex, long agreement) {
-        // In the stream many requests are refused for one loss; all but the first are old news by then.
+        // One lost message causes many rejections in a pipeline. All but the first are stale.
         boolean stale = mode == Mode.REPLICATE ? rejectedIndex <= matchIndex : rejectedIndex != nextIndex - 1;
         if (stale || mode == Mode.SNAPSHOT) {
             return false;
@@ -275,9 +276,9 @@ final class Progress {
     }
 
     /**
-     * The follower has lost what comes after {@code lastIndex}, though it had acknowledged more.
+     * Records that the follower has lost acknowledged entries after {@code lastIndex}.
      *
-     * @return whether this was news: what is sent again and on its way by now is not asked for twice
+     * @return false if the loss was already known, so that the entries are not resent twice
      */
     boolean lost(long lastIndex) {
         if (matchIndex <= lastIndex) {
@@ -290,7 +291,7 @@ final class Progress {
         return true;
     }
 
-    /** What was sent lately may be lost: find out with one message at a time. */
+    /** Falls back to probing, because recent messages may have been lost. */
     void becomeProbe() {
         if (mode == Mode.REPLICATE) {
             probeFrom(matchIndex + 1);
@@ -314,13 +315,13 @@ final class Progress {
         awaitsLoad = false;
     }
 
-    /** The snapshot that is on its way; null in any other mode. */
+    /** The snapshot transfer in progress; null unless the mode is SNAPSHOT. */
     @Nullable
     SnapshotTransfer transfer() {
         return transfer;
     }
 
-    /** Entries went out to the follower, or an answer about entries came in: a while may pass before either is missed. */
+    /** Restarts the retransmission timer, because entries were sent or acknowledged. */
     void exchanged(long nowNanos) {
         lastExchangeNanos = nowNanos;
     }
@@ -330,10 +331,10 @@ final class Progress {
     }
 
     /**
-     * The follower is there, but nothing was sent to it or heard from it about entries for a while: a probe that is still
-     * unanswered may be lost.
+     * Allows a lost probe or failed load to be retried. Called when the follower replies to heartbeats but replication
+     * has been idle for a while.
      *
-     * @return whether entries are on their way and so may be lost as well
+     * @return whether pipelined entries are unacknowledged, and so may be lost too
      */
     boolean answersNothing() {
         awaitsProbe = false;
@@ -344,12 +345,12 @@ final class Progress {
         return mode == Mode.REPLICATE && nextIndex > matchIndex + 1;
     }
 
-    /** Whether the follower has all of the snapshot that is on its way; the log may begin after it by now. */
+    /** Whether the follower has installed the snapshot being sent. The log may have been compacted further since. */
     boolean hasInstalled() {
         return transfer != null && matchIndex >= transfer.snapshot().index();
     }
 
-    /** The follower has what the log begins after, or what was sent: go on from there, be it with a newer snapshot. */
+    /** Ends the snapshot transfer and probes from the match index, which may lead to a newer snapshot. */
     void leaveSnapshot() {
         assert mode == Mode.SNAPSHOT : "in " + mode;
         transfer = null;
@@ -357,7 +358,7 @@ final class Progress {
         probeFrom(matchIndex + 1);
     }
 
-    /** Whether it needs what the log has after a snapshot that it was sent, and makes use of it. */
+    /** Whether the follower is still gaining on the log after a snapshot, so that its entries should be retained. */
     boolean isRejoining(long lastIndex, long nowNanos, long patienceNanos) {
         if (rejoining != null && !rejoining.comesCloser(lastIndex - matchIndex, nowNanos, patienceNanos)) {
             rejoining = null;
@@ -369,12 +370,12 @@ final class Progress {
         awaitsLoad = true;
     }
 
-    /** The load that was awaited gave nothing. A disk that fails is not asked again at once, over and over. */
+    /** Records a failed load. Loading stays paused, so that a failing disk is not retried in a tight loop. */
     void loadFailed() {
         loadFailed = awaitsLoad;
     }
 
-    /** The load that was awaited is done. */
+    /** Records a completed load, and returns whether it was still awaited. */
     boolean loadDone() {
         boolean awaited = awaitsLoad;
         awaitsLoad = false;

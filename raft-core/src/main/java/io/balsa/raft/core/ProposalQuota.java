@@ -3,7 +3,7 @@ package io.balsa.raft.core;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Bounds the bytes that a leader has appended and not yet committed. One append may go over it, so that any fits. */
+/** Bounds a leader's uncommitted bytes. The last append may exceed the limit, so that a command of any size fits. */
 final class ProposalQuota {
 
     private record Appended(long lastIndex, long bytes) {}

@@ -15,18 +15,18 @@ final class Quorum {
 
     private Quorum() {}
 
-    /** Whether those who pass are a quorum. */
+    /** Whether the voters that satisfy the predicate form a quorum. */
     static boolean reached(Membership membership, Predicate<NodeId> passes) {
         return hasMajority(membership.voters(), passes)
                 && (!membership.isJoint() || hasMajority(membership.outgoingVoters(), passes));
     }
 
-    /** Whether those who do not fail can no longer be a quorum. */
+    /** Whether so many voters fail that the rest cannot form a quorum. */
     static boolean impossible(Membership membership, Predicate<NodeId> fails) {
         return !reached(membership, fails.negate());
     }
 
-    /** The highest value that a quorum has reached: with match indexes, the index up to which entries are stored on one. */
+    /** The highest value that a quorum has reached. For match indexes, that is the highest index stored on a quorum. */
     static long highestReached(Membership membership, ToLongFunction<NodeId> valueOf) {
         long incoming = majorityReached(membership.voters(), valueOf);
         return membership.isJoint()
@@ -49,6 +49,6 @@ final class Quorum {
             values[i++] = valueOf.applyAsLong(voter);
         }
         Arrays.sort(values);
-        return values[(values.length - 1) / 2]; // as many voters as a majority has this value or more
+        return values[(values.length - 1) / 2]; // a majority has at least this value
     }
 }

@@ -17,10 +17,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of the Raft algorithm: what all roles share, and the "rules for all servers" of figure 3.1.
+ * One Raft server: the state that all roles share, and the "rules for all servers" of figure 3.1.
  *
- * <p>Step what happened with {@link #step}; then, if {@link #hasReady}, take what is to be done with {@link #takeReady}
- * and do it. Many inputs may be stepped before one Ready is taken: that is batching. Not safe for use by several threads.
+ * <p>Pass each event to {@link #step}. Then, if {@link #hasReady}, call {@link #takeReady} and carry out the result.
+ * Stepping many inputs before taking a Ready batches their work. Not thread-safe.
  */
 public final class RaftCore implements Input.Handler {
 
@@ -45,17 +45,14 @@ public final class RaftCore implements Input.Handler {
     private boolean quiescent;
     private boolean crowded;
     private long nowNanos;
-    private long lastNumber; // of the Ready that was taken last
+    private long lastNumber; // of the last Ready taken
 
-    /**
-     * A server that remembers {@code stored} and starts as a follower at {@code nowNanos}. Election timeouts are random, and
-     * names that must not be used twice.
-     */
+    /** Creates a follower from its stored state. {@code random} supplies election timeouts and unique request ids. */
     public RaftCore(NodeId self, CoreSettings settings, StoredState stored, RandomGenerator random, long nowNanos) {
         this(self, settings, stored, random, nowNanos, new byte[0]);
     }
 
-    /** The same, with the payload of the no-ops that it appends while it knows of no committed entry. */
+    /** Also sets the payload of the no-op entries that the server appends while its commit index is 0. */
     public RaftCore(
             NodeId self,
             CoreSettings settings,
@@ -71,7 +68,7 @@ public final class RaftCore implements Input.Handler {
         storeId = stored.identity().storeId();
         disk = new DiskWatch(settings.options().longestSyncNanos());
         successors = new SuccessorWatch(this);
-        // A snapshot can be durable before the term it was received in. Nothing was promised in that.
+        // A snapshot can become durable before the term in which it arrived. No vote was sent in that term.
         hardStateUnwritten = stored.last().term() > stored.hardState().currentTerm();
         hardState = hardStateUnwritten ? new HardState(stored.last().term(), Optional.empty()) : stored.hardState();
         log = new RaftLog(stored, settings.recentBytes());
@@ -95,12 +92,12 @@ public final class RaftCore implements Input.Handler {
         }
     }
 
-    // --- the two faces ---
+    // --- input and output ---
 
     /**
-     * Something has happened.
+     * Processes one input.
      *
-     * @throws SafetyViolation if Raft's own properties no longer hold; the server must not be used any more
+     * @throws SafetyViolation if a safety property of Raft is violated; the server must not be used afterwards
      */
     public void step(Input input) {
         input.dispatch(this);
@@ -109,7 +106,7 @@ public final class RaftCore implements Input.Handler {
         assert invariants.hold();
     }
 
-    /** Whether there is anything to do. */
+    /** Whether {@link #takeReady} has any work to return. */
     public boolean hasReady() {
         role.settle();
         snapshots.compact(role);
@@ -121,7 +118,7 @@ public final class RaftCore implements Input.Handler {
                 || !snapshots.isEmpty();
     }
 
-    /** What is to be done; the next one will not say it again. */
+    /** Takes the pending work. Each item is returned only once. */
     public Ready takeReady() {
         role.settle();
         snapshots.compact(role);
@@ -152,14 +149,14 @@ public final class RaftCore implements Input.Handler {
         return disk.earlierDeadline(nowNanos, successors.earlierDeadline(role.deadlineNanos()));
     }
 
-    // --- what it is, for status, checks and tests ---
+    // --- state, for status reports, checks and tests ---
 
-    /** Who this is. */
+    /** This server's id. */
     public NodeId self() {
         return self;
     }
 
-    /** The role it plays. */
+    /** The current role. */
     public RaftRole role() {
         return role.kind();
     }
@@ -174,7 +171,7 @@ public final class RaftCore implements Input.Handler {
         return hardState.votedFor();
     }
 
-    /** Who leads the current term, if known. */
+    /** The leader of the current term, if known. */
     public Optional<NodeId> leader() {
         return role.leader();
     }
@@ -184,7 +181,7 @@ public final class RaftCore implements Input.Handler {
         return log.commitIndex();
     }
 
-    /** Where the log ends. */
+    /** The index of the last log entry. */
     public long lastIndex() {
         return log.lastIndex();
     }
@@ -194,7 +191,7 @@ public final class RaftCore implements Input.Handler {
         return log.membership();
     }
 
-    /** Where in the log the membership in effect stands. */
+    /** The log index of the membership in effect. */
     public long membershipIndex() {
         return log.membershipIndex();
     }
@@ -214,12 +211,12 @@ public final class RaftCore implements Input.Handler {
         return log.baseIndex();
     }
 
-    /** What this server knows of its followers, if it leads. */
+    /** The progress of each follower; empty unless this server is the leader. */
     public List<PeerProgress> followers() {
         return role.followerProgress();
     }
 
-    /** Up to where the log is on this server's disk. */
+    /** The highest index that is durable on this server. */
     public long durableIndex() {
         return log.durableIndex();
     }
@@ -229,7 +226,7 @@ public final class RaftCore implements Input.Handler {
         return log.isMending();
     }
 
-    /** Whether this {@link PreVoteReply#removedAt} shows that this server is no member any more. */
+    /** Whether this {@link PreVoteReply#removedAt} proves that this server has been removed. */
     public boolean isObsoleteBy(long removedAt) {
         return candidacy.isObsoleteBy(removedAt);
     }
@@ -273,7 +270,7 @@ public final class RaftCore implements Input.Handler {
         return candidacy.awaitsTurn();
     }
 
-    // --- what happens ---
+    // --- input handlers ---
 
     @Override
     public void onFromHost(Input.FromHost input) {
@@ -394,7 +391,7 @@ public final class RaftCore implements Input.Handler {
         settings = settings.withWindow(input.window());
     }
 
-    /** Settles the term, for all roles alike, and hands the message to the role (section 3.3). */
+    /** Applies the term rules that all roles share, then dispatches the message to the role (section 3.3). */
     @Override
     public void onReceived(Input.Received input) {
         Message message = input.message();
@@ -443,7 +440,7 @@ public final class RaftCore implements Input.Handler {
         return nowNanos;
     }
 
-    /** Of the Ready in which what is done now will be written. */
+    /** The number of the next Ready, which will carry the current step's writes. */
     long nextNumber() {
         return lastNumber + 1;
     }
@@ -456,7 +453,7 @@ public final class RaftCore implements Input.Handler {
         outbox.tell(notice);
     }
 
-    /** The store that this server's votes and acknowledgements count from. */
+    /** The id of the store that holds this server's votes and entries. */
     long storeId() {
         return storeId;
     }
@@ -485,21 +482,21 @@ public final class RaftCore implements Input.Handler {
         return disk;
     }
 
-    /** Becomes a follower of the current term; the vote stays as it is. */
+    /** Becomes a follower in the current term, keeping the vote. */
     void becomeFollower(@Nullable NodeId leader) {
         become(new Follower(this, leader, candidacy.drawDeadline()));
     }
 
     /**
-     * "To begin an election, a follower increments its current term and transitions to candidate state" (section 3.4);
-     * a {@code transfer} if the leader wants it to (section 3.10).
+     * "To begin an election, a follower increments its current term and transitions to candidate state" (section 3.4).
+     * With {@code transfer}, the leader has requested the election (section 3.10).
      */
     void becomeCandidate(boolean transfer) {
         remember(new HardState(currentTerm() + 1, Optional.of(self)));
         become(new Candidate(this, transfer));
     }
 
-    /** Gives this term's vote away. */
+    /** Casts this term's vote. */
     void vote(NodeId candidate) {
         assert votedFor().isEmpty() || votedFor().get().equals(candidate) : "votes twice in term " + currentTerm();
         if (votedFor().isEmpty()) {

@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log as the algorithm sees it: the term of every index, the newest entries, the memberships in it, and how far it is
- * committed, written and durable.
+ * The core's view of the log: the term of every index, a cache of recent entries, the memberships, and the committed
+ * and durable indexes.
  */
 final class RaftLog {
 
-    /** Entries up to {@code lastIndex} are on their way to the disk with the Ready of this number. */
+    /** A pending write: the Ready of this number makes the log durable up to {@code lastIndex}. */
     private record Write(long number, long lastIndex) {}
 
     private final TermTable terms;
@@ -28,14 +28,14 @@ final class RaftLog {
     private final Deque<Write> writes = new ArrayDeque<>();
     private final List<EntryRun> unwritten = new ArrayList<>();
     private Optional<SnapshotInfo> snapshot;
-    private long restorableIndex; // what the state machine has taken a snapshot of, or was given as one
+    private long restorableIndex; // of the latest snapshot taken or installed here
     private Optional<SnapshotInfo> uninstalled = Optional.empty(); // to be installed with the next Ready
-    private long installedBy; // the number of that Ready, until it is durable; 0 if none is to be installed
-    private long uncompactedIndex; // to be compacted with the next Ready; 0 if nothing is
+    private long installedBy; // that Ready's number, until it is durable; otherwise 0
+    private long uncompactedIndex; // to compact to with the next Ready; 0 if none
     private long durableIndex;
     private long commitIndex;
     private long handedOutIndex;
-    private LogPosition promised; // what the disk had before it was damaged, until it has that again; else ZERO
+    private LogPosition promised; // the log's end before corruption, until it is repaired; otherwise ZERO
     private boolean repairEndUnwritten;
 
     RaftLog(StoredState stored, long recentBytes) {
@@ -45,14 +45,14 @@ final class RaftLog {
         durableIndex = stored.last().index();
         snapshot = stored.snapshot();
         promised = stored.promised();
-        // "commitIndex … initialized to 0" (figure 3.1); what a snapshot stands for is committed, and restored from it.
+        // "commitIndex … initialized to 0" (figure 3.1), but entries covered by a snapshot are known to be committed.
         commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
         restorableIndex = commitIndex;
         handedOutIndex = commitIndex;
         regain();
     }
 
-    // --- what it is ---
+    // --- queries ---
 
     long baseIndex() {
         return terms.base().index();
@@ -66,7 +66,7 @@ final class RaftLog {
         return terms.lastPosition();
     }
 
-    /** Up to where the log is on this server's disk. */
+    /** The highest index that is durable on this server. */
     long durableIndex() {
         return durableIndex;
     }
@@ -76,9 +76,9 @@ final class RaftLog {
     }
 
     /**
-     * Whether entries that this server has acknowledged were lost to damage, and no leader has given them back yet. What it
-     * gets from a leader is what was committed, and what that leader counts on; so it is whole again, for good, when its log
-     * has once been as up-to-date as it was (section 3.6.1).
+     * Whether acknowledged entries were lost to corruption and have not been replaced yet. A leader resends everything
+     * that is committed or that it counts on, so the repair ends for good once the log is as up-to-date as it was
+     * before (section 3.6.1).
      */
     boolean isMending() {
         return !promised.equals(LogPosition.ZERO);
@@ -140,7 +140,7 @@ final class RaftLog {
         return memberships.latestIndex();
     }
 
-    /** The membership that stands at or below this index, which is not far below what is committed. */
+    /** The latest membership at or below this index. Memberships from before the last compaction are not retained. */
     MembershipHistory.Row membershipAsOf(long index) {
         return memberships.asOf(index);
     }
@@ -150,27 +150,31 @@ final class RaftLog {
         return memberships.wasMember(id);
     }
 
-    /** Whether nobody else can have led, as far back as the memberships are known. */
+    /**
+     * Whether this server is the only voter in every retained membership, so that no other can have been the leader.
+     */
     boolean neverHadAnotherVoter(NodeId id) {
         return memberships.neverHadAnotherVoter(id);
     }
 
-    /** The newest snapshot that this server has stored, if any: what others can be given. */
+    /** The newest stored snapshot, which is the one sent to followers. */
     Optional<SnapshotInfo> snapshot() {
         return snapshot;
     }
 
-    /** Up to where a snapshot spares this server the entries: its state machine is known to have got that far. */
+    /** The index of the latest snapshot that the state machine has reached. The log may be compacted up to it. */
     long restorableIndex() {
         return restorableIndex;
     }
 
-    /** Whether so much waits for the disk that no more can be taken: nothing is let go of before it is durable. */
+    /**
+     * Whether the log must refuse more entries, because those that are not yet durable cannot be evicted from memory.
+     */
     boolean isDiskFarBehind() {
         return recent.bytes() / 2 > recent.maxBytes();
     }
 
-    /** Whether there are commands among these entries that are not here; whoever has the last of a run has all of it. */
+    /** Whether the runs contain commands that the log lacks. If it has a run's last entry, it has the whole run. */
     boolean wouldAppendCommands(List<EntryRun> runs) {
         return runs.stream()
                 .anyMatch(run -> (run.kind() == EntryKind.COMMAND || run.kind() == EntryKind.SESSION)
@@ -178,7 +182,7 @@ final class RaftLog {
                         && !contains(run.lastPosition()));
     }
 
-    // --- what changes it ---
+    // --- updates ---
 
     /** Adds entries right after the last one. */
     void append(EntryRun run) {
@@ -211,11 +215,11 @@ final class RaftLog {
         return deletedFrom;
     }
 
-    /** Index of the first entry of the run that the log does not have; one past its last if it has them all. */
+    /** The index of the run's first entry that the log lacks, or one past the run's end if it lacks none. */
     private long firstMissing(EntryRun run) {
         long present = Math.min(run.lastIndex(), lastIndex());
         long index = Math.max(run.firstIndex(), baseIndex() + 1);
-        // Terms never decrease along a log: what has the run's term at both ends has it in between.
+        // Terms never decrease along a log, so a match at both ends is a match throughout.
         if (index <= present && termAt(index) == run.term() && termAt(present) == run.term()) {
             return present + 1;
         }
@@ -238,8 +242,7 @@ final class RaftLog {
                 unwritten.add(run.slice(run.firstIndex(), index - 1));
             }
         }
-        // A write under way that has reached the disk speaks for the entries that were dropped here, and no longer for
-        // the index: another entry may stand there by then.
+        // Pending writes hold the truncated entries. Their completion must not mark the replacements as durable.
         durableIndex = Math.min(durableIndex, index - 1);
         capWrites(index - 1);
     }
@@ -253,16 +256,16 @@ final class RaftLog {
         writes.addAll(capped);
     }
 
-    /** Entries up to {@code index} are committed; never goes back. */
+    /** Raises the commit index to {@code index}; never lowers it. */
     void commitTo(long index) {
         assert index <= lastIndex() : "committed up to " + index + " but the log ends at " + lastIndex();
         commitIndex = Math.max(commitIndex, index);
     }
 
     /**
-     * What a leader sends is what is committed here, as far as both reach (section 3.6.3); else there are two histories, and
-     * to acknowledge the one would be to speak for the other. Terms never decrease along a log: it is enough to look at both
-     * ends of a run. What the log no longer has cannot be compared.
+     * Checks that a leader's entries match the committed ones where they overlap (section 3.6.3). A mismatch means that
+     * there are two histories, and an acknowledgement would be false. Terms never decrease, so both ends of each run
+     * suffice. Compacted entries cannot be checked.
      */
     void compareWithCommitted(LogPosition previous, List<EntryRun> runs) {
         compareWithCommitted(previous);
@@ -276,7 +279,7 @@ final class RaftLog {
         }
     }
 
-    /** The same of one entry. */
+    /** Checks one position against the committed log. */
     void compareWithCommitted(LogPosition sent) {
         long index = sent.index();
         if (index <= commitIndex && covers(index) && termAt(index) != sent.term()) {
@@ -286,15 +289,15 @@ final class RaftLog {
 
     // --- snapshots ---
 
-    /** This server has captured its state machine. */
+    /** Records a snapshot of the local state machine. */
     void snapshotTaken(SnapshotInfo taken) {
         restorableIndex = Math.max(restorableIndex, taken.index());
         snapshotStored(taken);
     }
 
     /**
-     * A snapshot is stored. If another server took it, the state machine here may still be on its way there, and needs the
-     * entries; but older snapshots may be gone from now on. One at the same index has replaced the earlier file.
+     * Records a stored snapshot, which supersedes older ones and one at the same index. That alone permits no
+     * compaction: if it came from another server, the local state machine may still need the entries.
      */
     void snapshotStored(SnapshotInfo stored) {
         if (snapshot.isEmpty() || stored.index() >= snapshot.get().index()) {
@@ -302,7 +305,7 @@ final class RaftLog {
         }
     }
 
-    /** Lets the log begin after this index, which a snapshot covers. */
+    /** Drops the entries up to this index, which a snapshot must cover. */
     void compactTo(long index) {
         assert index <= restorableIndex : "no snapshot covers " + index;
         if (index > baseIndex()) {
@@ -313,8 +316,8 @@ final class RaftLog {
     }
 
     /**
-     * "Discard the entire log" (figure 5.3), which does not have the snapshot's last entry: if it has, there is nothing to
-     * install. The snapshot is durable already, and if the rest of this is lost, the storage does it again.
+     * "Discard the entire log" (figure 5.3), which must not contain the snapshot's last entry. The snapshot is already
+     * durable, so the storage completes the installation after a crash.
      */
     void install(SnapshotInfo received) {
         assert received.index() > commitIndex : received + " is older than what is committed, " + commitIndex;
@@ -334,7 +337,7 @@ final class RaftLog {
         regain();
     }
 
-    /** Whether the disk still has to let a snapshot stand for the log. */
+    /** Whether a snapshot installation is not yet durable. */
     boolean isInstalling() {
         return uninstalled.isPresent() || installedBy != 0;
     }
@@ -350,14 +353,14 @@ final class RaftLog {
         return taken;
     }
 
-    /** Up to where the storage may let go of entries with the next Ready; 0 if nothing is new. */
+    /** The index to compact the storage to with the next Ready; 0 if unchanged. */
     long takeUncompacted() {
         long taken = uncompactedIndex;
         uncompactedIndex = 0;
         return taken;
     }
 
-    // --- what goes to the disk and to the state machine ---
+    // --- output to the storage and the state machine ---
 
     /** Whether the storage has anything to do. */
     boolean hasUnwritten() {
@@ -373,7 +376,7 @@ final class RaftLog {
         return taken;
     }
 
-    /** What was to be written up to the Ready of this number is on the disk. */
+    /** Records that the writes of all Readies up to this number are durable. */
     void persisted(long number) {
         while (!writes.isEmpty() && writes.peek().number <= number) {
             durableIndex = Math.max(durableIndex, writes.remove().lastIndex);
@@ -391,7 +394,7 @@ final class RaftLog {
         return commitIndex > handedOutIndex;
     }
 
-    /** What was committed since this was last asked: the runs of it that are still in memory, the newest of them. */
+    /** The cached runs with entries committed since the last call. Older entries may already have been evicted. */
     List<EntryRun> takeCommitted() {
         if (!hasCommitted()) {
             return List.of();

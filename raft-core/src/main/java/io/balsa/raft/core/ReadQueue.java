@@ -7,17 +7,17 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Reads that wait for their round of heartbeats (section 6.4): the read index is the commit index when the round begins,
- * and is good once a majority has answered that round or a later one. All that came since the last round share the next;
- * a round that began before a read came never confirms it.
+ * A leader's reads that await a heartbeat round (section 6.4). The read index is the commit index at the start of the
+ * round, and is valid once a quorum acknowledges that round or a later one. New reads share the next round: one that
+ * began before a read arrived never confirms it.
  */
 final class ReadQueue {
 
     /**
-     * A read in a round.
+     * A queued read.
      *
-     * @param reader who asked: this server or a follower
-     * @param id what the reader calls it
+     * @param reader this server or a follower
+     * @param id the reader's id for the read
      */
     record Waiting(NodeId reader, long id, long round, long index) {}
 
@@ -31,7 +31,7 @@ final class ReadQueue {
         this.core = core;
     }
 
-    /** What a follower asks is dropped when too many wait: it will ask again. Our own reads were counted before. */
+    /** Drops a follower's read if the queue is full; the follower retries. The runtime bounds local reads. */
     void add(NodeId reader, long id) {
         if (reader.equals(core.self()) || arrived.size() + inRound.size() < MAX_FROM_FOLLOWERS) {
             arrived.add(new Waiting(reader, id, 0, 0));
@@ -39,9 +39,9 @@ final class ReadQueue {
     }
 
     /**
-     * Lets the reads that have arrived wait for this round, which is about to begin.
+     * Assigns the new reads to this round, which is about to start.
      *
-     * @return whether there are any, so that the round is wanted
+     * @return whether there are any, so that the round is needed
      */
     boolean startRound(long round) {
         if (arrived.isEmpty()) {
@@ -58,7 +58,7 @@ final class ReadQueue {
         return !inRound.isEmpty();
     }
 
-    /** The reads whose round, or a later one, a quorum has answered. */
+    /** Takes the reads whose round, or a later one, a quorum has acknowledged. */
     List<Waiting> takeConfirmed(long confirmedRound) {
         List<Waiting> confirmed = new ArrayList<>();
         while (!inRound.isEmpty() && inRound.peek().round <= confirmedRound) {
@@ -67,7 +67,7 @@ final class ReadQueue {
         return confirmed;
     }
 
-    /** This server leads no more. Followers will ask the next leader. */
+    /** Fails the local reads when the leader steps down. Followers fail their own when the leader changes. */
     void failAll() {
         arrived.addAll(inRound);
         for (Waiting read : arrived) {

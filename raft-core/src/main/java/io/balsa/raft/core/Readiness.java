@@ -2,9 +2,9 @@ package io.balsa.raft.core;
 
 /** What a follower reports with each heartbeat reply: whether it could serve as the leader (ADR 103). Best first. */
 public enum Readiness {
-    /** It could, or its release does not report. */
+    /** It can serve, or its release does not report readiness. */
     READY,
-    /** It could, but its host is giving its leaderships away. */
+    /** It can serve, but its host is transferring its leaderships away. */
     DRAINING,
     /** Its state machine is restoring a snapshot, stalled, or far behind the log. */
     BEHIND,

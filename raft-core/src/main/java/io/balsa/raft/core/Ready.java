@@ -10,32 +10,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything a server wants done. Whoever takes it
+ * A batch of work that the core hands to the runtime. The runtime must:
  *
  * <ol>
- *   <li>sends {@code messages}, at once: a leader may send an entry before its own disk has it (section 10.2.1);
- *   <li>writes {@code metadata}, then {@code entries}, each dropping what the log holds from its first index on, and
- *       makes both durable;
- *   <li>only then sends {@code messagesAfterSync}, and steps {@link Input.Persisted}. Several Readies may share a sync:
- *       then an acknowledgement of entries that a later one of them overwrites, and a message of a term below the last
- *       hard state, is dropped instead;
- *   <li>makes {@code loads}, and answers each by {@link Input.Loaded} or {@link Input.PieceLoaded};
- *   <li>does what {@code snapshots} says: an installation before the entries are written, and as durable as they;
- *   <li>applies what is committed, at its own pace;
- *   <li>tells {@code notices} to whom they concern.
+ *   <li>send {@code messages} immediately: a leader may send an entry before it is durable locally (section 10.2.1);
+ *   <li>write {@code metadata}, then {@code entries}, each run replacing the log from its first index on, and sync
+ *       both;
+ *   <li>only then send {@code messagesAfterSync} and step {@link Input.Persisted}. If several Readies share a sync, it
+ *       must drop acknowledgements of entries that a later one overwrites, and messages with a term below that of the
+ *       last hard state;
+ *   <li>perform {@code loads}, and answer each with {@link Input.Loaded} or {@link Input.PieceLoaded};
+ *   <li>carry out {@code snapshots}. An installation is written before the entries and synced with them;
+ *   <li>apply the committed entries, at its own pace;
+ *   <li>deliver {@code notices}.
  * </ol>
  *
- * @param number 1, 2, 3, …
- * @param messages to be sent at once
- * @param metadata to be written
- * @param entries to be written
- * @param messagesAfterSync to be sent when all that was to be written up to here is durable
- * @param loads to be made
- * @param snapshots to be stored, installed, or made room for
- * @param committed entries that are committed now, as far as the core still holds them: the last runs of those up to
- *     {@code commitIndex}. The last run may reach past it. What is missing is to be read from the storage
- * @param notices in the order in which things happened
- * @param standing what the server is after all that
+ * @param number the sequence number, from 1
+ * @param committed the newly committed runs that are still cached. The last may extend past {@code commitIndex}.
+ *     Earlier entries that are missing must be read from the storage
+ * @param notices in the order of the events
+ * @param standing the server's state after this batch
  */
 public record Ready(
         long number,
@@ -58,13 +52,12 @@ public record Ready(
     public record Metadata(Optional<HardState> hardState, boolean endsRepair) {}
 
     /**
-     * What a server is at a moment.
+     * A server's state at one moment.
      *
-     * @param role what it does
-     * @param term the latest it has seen
-     * @param leader who leads that term, if known
-     * @param commitIndex up to where the log is known to be committed
-     * @param lastIndex where the log ends
+     * @param term the current term
+     * @param leader the leader of that term, if known
+     * @param commitIndex the highest index known to be committed
+     * @param lastIndex the index of the last log entry
      */
     public record Standing(RaftRole role, long term, Optional<NodeId> leader, long commitIndex, long lastIndex) {}
 
@@ -78,27 +71,27 @@ public record Ready(
         return metadata.endsRepair;
     }
 
-    /** What it does. */
+    /** The server's role. */
     public RaftRole role() {
         return standing.role;
     }
 
-    /** The latest term it has seen. */
+    /** The current term. */
     public long term() {
         return standing.term;
     }
 
-    /** Who leads that term, if known. */
+    /** The leader of that term, if known. */
     public Optional<NodeId> leader() {
         return standing.leader;
     }
 
-    /** Up to where the log is known to be committed. */
+    /** The highest index known to be committed. */
     public long commitIndex() {
         return standing.commitIndex;
     }
 
-    /** Where the log ends. */
+    /** The index of the last log entry. */
     public long lastIndex() {
         return standing.lastIndex;
     }

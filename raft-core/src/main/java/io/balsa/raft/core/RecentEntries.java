@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The newest entries, in memory, without a gap up to the end of the log: what followers and the state machine need next,
- * as a rule. Bounded in bytes, save that what is not yet durable is never let go.
+ * A cache of the log's contiguous tail, from which followers and the state machine are usually served. It is bounded in
+ * bytes, but never evicts an entry that is not yet durable.
  */
 final class RecentEntries {
 
@@ -48,14 +48,13 @@ final class RecentEntries {
         }
     }
 
-    /** Lets go of everything. */
     void clear() {
         runs.clear();
         head = 0;
         bytes = 0;
     }
 
-    /** Lets go of the oldest entries while there are too many bytes, but of none above {@code durableIndex}. */
+    /** Evicts the oldest entries while the cache is over its limit, but none above {@code durableIndex}. */
     void trim(long durableIndex) {
         trim(durableIndex, maxBytes);
     }
@@ -64,14 +63,14 @@ final class RecentEntries {
         while (bytes > maxBytes && head < runs.size() && runs.get(head).lastIndex() <= durableIndex) {
             bytes -= runs.set(head++, VACANT).sizeBytes();
         }
-        // Shifting costs as much as there are runs, so it waits until as many were evicted.
+        // Shifting is linear in the number of runs, so wait until half of the slots are vacant.
         if (head > 0 && head >= runs.size() - head) {
             runs.subList(0, head).clear();
             head = 0;
         }
     }
 
-    /** Whether the entry at this index, and so all after it, is here. */
+    /** Whether the entry at this index, and so every later one, is cached. */
     boolean holds(long index) {
         return !isEmpty()
                 && index >= runs.get(head).firstIndex()
@@ -88,10 +87,7 @@ final class RecentEntries {
         return fit(runs.subList(runOf(index), runs.size()), index, toIndex, maxBytes);
     }
 
-    /**
-     * What these runs have between two indexes, in whole runs save perhaps the first and the last, as many as have
-     * {@code maxBytes} together, and at least one run.
-     */
+    /** Slices the runs to an index range, and returns as many as fit into {@code maxBytes}, but at least one. */
     static List<EntryRun> fit(List<EntryRun> runs, long fromIndex, long toIndex, long maxBytes) {
         List<EntryRun> found = new ArrayList<>();
         long size = 0;
@@ -109,7 +105,7 @@ final class RecentEntries {
         return found;
     }
 
-    /** Whole runs that have the entries of {@code from} to {@code to}, as far as they are here: the last of them. */
+    /** The whole cached runs that overlap the range. The start of the range may already have been evicted. */
     List<EntryRun> covering(long from, long to) {
         if (isEmpty() || to < runs.get(head).firstIndex()) {
             return List.of();

@@ -1,15 +1,15 @@
 package io.balsa.raft.core;
 
 /**
- * A follower that has got a snapshot and fetches the entries after it. Were they compacted away meanwhile, it would need the
- * next snapshot, and the one after that: so they are kept as long as it comes closer to the end of the log.
+ * Tracks a follower that is catching up after a snapshot. The leader retains the entries that it needs while its lag
+ * shrinks. Compacting them would force it through one snapshot after another.
  */
 final class Rejoining {
 
     private long leastLag = Long.MAX_VALUE;
     private long closerNanos;
 
-    /** Whether it still comes closer, or at least did so lately. */
+    /** Whether the lag has reached a new minimum within the last {@code patienceNanos}. */
     boolean comesCloser(long lag, long nowNanos, long patienceNanos) {
         if (lag < leastLag) {
             leastLag = lag;

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives every follower what it lacks: one message at a time until it is known where the logs agree, then a stream of them
- * (section 10.2.2); a snapshot to whoever needs what the log no longer has ({@link SnapshotFeeder}).
+ * Replicates the leader's log to each follower. It probes until it finds where the logs match, then pipelines entries
+ * (section 10.2.2). {@link SnapshotFeeder} serves followers that need compacted entries.
  */
 final class Replicator {
 
@@ -28,7 +28,7 @@ final class Replicator {
     private final RaftLog log;
     private final SnapshotFeeder feeder;
     private final SortedMap<NodeId, Progress> followers = new TreeMap<>();
-    private long latestRound; // of heartbeats
+    private long latestRound; // the latest heartbeat round
 
     /** "nextIndex[]: initialized to leader last log index + 1; matchIndex[]: initialized to 0" (figure 3.1). */
     Replicator(RaftCore core) {
@@ -39,8 +39,7 @@ final class Replicator {
     }
 
     /**
-     * Another membership is in effect: whoever is new in it gets the log from now on, and whoever is not in it any more is
-     * told so before it is left alone.
+     * Starts replicating to new members, and marks removed ones as leaving so that they still learn of their removal.
      */
     void onMembershipChanged() {
         Membership membership = log.membership();
@@ -69,13 +68,13 @@ final class Replicator {
         return new Progress(id, log.lastIndex() + 1, core.nowNanos(), core.settings());
     }
 
-    /** The membership in effect is committed: whoever is not in it has two election timeouts to learn that. */
+    /** Gives removed followers two more election timeouts to learn that their removal is committed. */
     void onMembershipCommitted() {
         long leave = core.nowNanos() + 2 * core.settings().electionTimeoutNanos();
         followers.values().forEach(follower -> follower.leaveAt(leave));
     }
 
-    /** Heartbeats of this round leave now. */
+    /** Records the heartbeat round that is being sent. */
     void roundBegins(long round) {
         latestRound = round;
     }
@@ -104,19 +103,21 @@ final class Replicator {
         return follower == null ? 0 : follower.confirmedRound();
     }
 
-    /** One that is found to have forgotten its promises still counts for an election timeout: long enough to demote it. */
+    /**
+     * A follower that lost its store counts for CheckQuorum for one more election timeout: long enough to demote it.
+     */
     long lastHeardNanos(NodeId id) {
         Progress follower = followers.get(id);
         return follower == null ? core.nowNanos() - Long.MAX_VALUE / 4 : follower.lastCountedNanos();
     }
 
-    /** The follower, unless it has forgotten what it promised. */
+    /** The follower, or null if it is unknown or has lost its store. */
     private @Nullable Progress counting(NodeId id) {
         Progress follower = followers.get(id);
         return follower == null || follower.isForgetful() ? null : follower;
     }
 
-    /** Sends to every follower what it may be sent and does not have. */
+    /** Sends each follower the entries or snapshot chunk that it lacks, as far as flow control allows. */
     void replicate() {
         for (Progress follower : followers.values()) {
             while (!follower.isPaused(window()) && hasNewsFor(follower)) {
@@ -170,7 +171,7 @@ final class Replicator {
         follower.exchanged(core.nowNanos());
     }
 
-    /** The entries that a follower waited for, unless it needs others by now. */
+    /** Sends loaded entries, unless the follower needs other ones by now. */
     void onLoaded(Input.Loaded input) {
         Progress follower = followers.get(input.follower());
         if (follower == null) {
@@ -189,7 +190,7 @@ final class Replicator {
             wanted = wanted && log.contains(run.lastPosition());
         }
         if (wanted && !follower.isPaused(window())) {
-            // A storage may read more than it was asked for; a message that is too large would be dropped for ever.
+            // The storage may return more than requested, and an oversized message would be dropped on every retry.
             int maxBytes = core.settings().maxBatchBytes();
             send(follower, RecentEntries.fit(input.runs(), next, follower.lastWithin(window()), maxBytes));
         }
@@ -210,9 +211,8 @@ final class Replicator {
     }
 
     /**
-     * "After a rejection, the leader decrements nextIndex and retries" (section 3.5), but by as much as the follower's hint
-     * allows: above the hint the follower has nothing that could match, nor has this log above its own last entry that is
-     * neither higher nor of a later term.
+     * "After a rejection, the leader decrements nextIndex and retries" (section 3.5). The follower's hint allows a
+     * larger step: no entry above the hint's index, or with a later term than the hint's, can match.
      */
     void onRejected(AppendEntriesRejected reply) {
         Progress follower = heard(reply.from());
@@ -224,10 +224,9 @@ final class Replicator {
     }
 
     /**
-     * "Followers may crash, run slowly, or network packets may be lost: the leader retries" (section 3.5). A heartbeat's
-     * answer is the occasion: if entries are on their way, and for the time between two heartbeats nothing more was sent
-     * and none was acknowledged, an empty request right behind them finds out whether they arrived; if not, it is refused,
-     * and replication starts over from there.
+     * "Followers may crash, run slowly, or network packets may be lost: the leader retries" (section 3.5). If entries
+     * are in flight and replication has been idle for a heartbeat interval, the leader sends an empty AppendEntries
+     * after them. The follower rejects it if they were lost, which restarts replication.
      */
     void onHeartbeatReply(HeartbeatReply reply) {
         Progress follower = answered(reply.from(), reply.storeId(), reply.round());
@@ -241,7 +240,7 @@ final class Replicator {
             if (log.covers(follower.nextIndex() - 1)) {
                 send(follower, List.of());
             } else {
-                follower.becomeProbe(); // what was sent last is no longer in the log: a snapshot it will be
+                follower.becomeProbe(); // the previous entry was compacted, so this leads to a snapshot
             }
         }
     }
@@ -253,7 +252,7 @@ final class Replicator {
         }
     }
 
-    /** The follower that was heard, if its answer still counts for something. */
+    /** Records a reply and returns its sender's progress; null if the sender is unknown or the store is outdated. */
     private @Nullable Progress answered(NodeId id, long storeId, long answeredRound) {
         Progress follower = followers.get(id);
         if (follower == null || !follower.isOfPresentStore(storeId, answeredRound)) {
@@ -277,8 +276,7 @@ final class Replicator {
     }
 
     /**
-     * Lets go of those who have left; reports whoever has been silent for long, and reports it again when it is back, which
-     * alone changes nothing.
+     * Drops removed followers whose time is up, and reports followers that have fallen silent or are responding again.
      */
     void lookAround() {
         followers.values().removeIf(follower -> follower.hasLeft(core.nowNanos()));

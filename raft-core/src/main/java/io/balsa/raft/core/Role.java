@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a server does in one of the states of figure 3.3. Each role has only the data that mean something in it.
+ * A server's behavior in one of the states of figure 3.3. Each role holds only the state that it needs.
  *
  * <pre>
  *                      times out                 could win                 wins
@@ -36,7 +36,7 @@ import java.util.Set;
  *      +--------------- hears a later term, or no majority any more ------------------+
  * </pre>
  *
- * <p>What stands here is the same in every role, or is the answer of a role that the matter does not concern.
+ * <p>This class holds the voting rules that all roles share, and defaults for inputs that a role does not handle.
  */
 abstract sealed class Role implements Message.Handler permits Follower, Campaigner, Leader {
 
@@ -66,10 +66,10 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     /** Called once, before the server takes another role. */
     void end() {}
 
-    /** Does what is better done once for several inputs. Called before a Ready is taken. */
+    /** Does the work that is batched across inputs. Called before a Ready is taken. */
     void settle() {}
 
-    /** When the election timer of the follower that this server becomes, because of a later term, shall run out. */
+    /** The election deadline to use if a higher term turns this server into a follower. */
     long deadlineAfterStepDown() {
         return core.candidacy().drawDeadline();
     }
@@ -84,7 +84,10 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         return 0;
     }
 
-    /** A peer's host worked at this time. That restarts timers, but confirms no round and renews no promise. */
+    /**
+     * Records that a peer's host was alive at this time. That restarts timers, but confirms no round and renews no
+     * lease.
+     */
     void onHostContact(NodeId peer, long nanos) {}
 
     void onProposed(Input.Proposed input) {
@@ -105,10 +108,10 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     void onPieceLoaded(Input.PieceLoaded input) {}
 
-    /** A piece of a snapshot is stored: whoever sent it wants to know. */
+    /** Called when a snapshot chunk is stored, so that it can be acknowledged. */
     void onPieceStored(Input.PieceStored input) {}
 
-    /** All of a snapshot has come, and stands for the log now if that was news. */
+    /** Called when a snapshot is complete, after the log has installed it if necessary. */
     void onSnapshotReceived(SnapshotInfo snapshot) {}
 
     void onChangeRequested(Input.ChangeRequested input) {
@@ -122,21 +125,20 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     /** The sender of this reply is not ready to lead. */
     void onObjection(HeartbeatReply reply, Readiness readiness) {}
 
-    /** What is known of followers. */
     List<PeerProgress> followerProgress() {
         return List.of();
     }
 
-    /** Up to where this role lets the log be compacted, if it could be up to {@code index}. */
+    /** Limits a compaction up to {@code index} to what this role can spare. */
     long compactableTo(long index) {
         return index;
     }
 
     /**
-     * Would this server vote for the other one in the term after the other's? Not while it hears a leader: then the other
-     * one is cut off, removed or slow, and an election would only disturb (section 9.6). Who is no member is told so, which
-     * may be news to it; but it is not refused for that, because the membership known here may be the older one. A log that
-     * has lost entries speaks for nobody.
+     * Replies whether this server would vote for the sender in the sender's next term. It refuses while it hears from a
+     * leader: the sender is then partitioned, removed or slow, and an election would be disruptive (section 9.6). It
+     * also refuses while its log is under repair. A non-member is notified of its removal, but not refused for that
+     * reason, because the local membership may be outdated.
      */
     @Override
     public void onPreVote(PreVote request) {
@@ -167,9 +169,9 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     }
 
     /**
-     * "If a server receives a RequestVote request within the minimum election timeout of hearing from a current leader, it
-     * does not update its term or grant its vote" (section 4.2.3), unless the leader wants it. But whoever is no member any
-     * more, and has not heard of that, would go on asking for ever: it is told.
+     * "If a server receives a RequestVote request within the minimum election timeout of hearing from a current leader,
+     * it does not update its term or grant its vote" (section 4.2.3), except in a leadership transfer. A removed server
+     * still gets a reply that reports its removal, or it would campaign forever.
      */
     private boolean ignores(RequestVote request) {
         boolean bound = (core.settings().checkQuorum() && hearsLeader())
@@ -184,9 +186,9 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     }
 
     /**
-     * Nor does it update its term because of what another server answers that is a member neither by the membership in effect
-     * here nor by the committed one: while it is still told that it was removed, it may be in a later term already, which it
-     * made up alone. Who leads or elects is heard, member or not (section 4.2.2).
+     * Whether to drop a message with a higher term instead of adopting the term. Replies are dropped if their sender is
+     * in neither the current nor the committed membership: a removed server may have raised its term alone while the
+     * leader still replicates to it. Leaders and candidates need not be members (section 4.2.2).
      */
     final boolean ignores(Message message) {
         if (message instanceof RequestVote request) {
@@ -204,13 +206,13 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
                 && !log.membershipAsOf(log.commitIndex()).membership().contains(message.from());
     }
 
-    /** Where the committed membership stands, if this server is not in it. */
+    /** The index of the committed membership if it omits {@code asker}; otherwise 0. */
     private long removedAt(NodeId asker) {
         MembershipHistory.Row committed = log.membershipAsOf(log.commitIndex());
         return committed.membership().contains(asker) ? 0 : committed.index();
     }
 
-    /** "Grants vote to candidate": as good as hearing a leader for the election timer (figure 3.1). */
+    /** Granting a vote resets the election timer, as a message from the leader does (figure 3.1). */
     void onVoteGranted() {}
 
     @Override

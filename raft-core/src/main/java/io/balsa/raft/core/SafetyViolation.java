@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-/** A property that Raft guarantees does not hold (figure 3.2): the server must stop before it does harm. */
+/** Thrown when a safety property of Raft (figure 3.2) is violated. The server must stop. */
 public final class SafetyViolation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

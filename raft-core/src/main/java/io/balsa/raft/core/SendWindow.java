@@ -1,10 +1,10 @@
 package io.balsa.raft.core;
 
 /**
- * How much may be on its way to one follower at a time (section 10.2.2).
+ * The limits on unacknowledged replication to one follower (section 10.2.2).
  *
- * @param maxMessages AppendEntries that have entries
- * @param maxEntries entries in them
- * @param maxBytes bytes of those; the last message may go over it, so that any fits
+ * @param maxMessages the number of non-empty AppendEntries
+ * @param maxEntries the number of entries in them
+ * @param maxBytes their size; the last message may exceed it, so that an entry of any size fits
  */
 public record SendWindow(int maxMessages, int maxEntries, long maxBytes) {}

@@ -6,10 +6,10 @@ import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Collection;
 
-/** Brings the leader's snapshot to followers that need what its log no longer has (section 5.2.1). */
+/** Sends the leader's snapshot to followers that need compacted entries (section 5.2.1). */
 final class SnapshotFeeder {
 
-    /** After so many election timeouts without progress a follower no longer keeps the log from being compacted. */
+    /** The number of election timeouts without progress after which a follower stops holding back compaction. */
     private static final int PATIENCE = 20;
 
     private final RaftCore core;
@@ -20,7 +20,7 @@ final class SnapshotFeeder {
         this.log = core.log();
     }
 
-    /** Sends or loads the next piece, if it is time for it. */
+    /** Sends or loads the next chunk, if it is due. */
     void feed(Progress follower) {
         SnapshotTransfer transfer = follower.transfer();
         if (transfer == null || !transfer.isDue(core.nowNanos())) {
@@ -42,7 +42,7 @@ final class SnapshotFeeder {
             return;
         }
         if (transfer.offset() != load.offset()) {
-            // An answer came meanwhile, late or of a follower that has lost what it had: it needs another piece.
+            // A reply moved the offset during the load, because it was late or the follower lost its partial copy.
             transfer.pieceUnwanted();
             return;
         }
@@ -50,7 +50,7 @@ final class SnapshotFeeder {
             send(follower, transfer, input.data().get());
             return;
         }
-        // It is no longer there, because there is a newer one, or cannot be read at the moment.
+        // The snapshot was replaced by a newer one, or is unreadable for now.
         SnapshotInfo newest = log.snapshot().orElseThrow();
         if (newest.equals(transfer.snapshot())) {
             transfer.pieceFailed(core.nowNanos() + core.settings().electionTimeoutNanos());
@@ -74,7 +74,7 @@ final class SnapshotFeeder {
         }
     }
 
-    /** When a transfer is to be looked at again, if that is before {@code deadlineNanos}. */
+    /** The earlier of {@code deadlineNanos} and the time at which the next chunk is due. */
     long earlierDeadline(Collection<Progress> followers, long deadlineNanos) {
         long earliest = deadlineNanos;
         for (Progress follower : followers) {
@@ -87,9 +87,9 @@ final class SnapshotFeeder {
     }
 
     /**
-     * Up to where the log may be compacted as far as followers are concerned: whoever is getting a snapshot, or has got one and
-     * is on its way to the end of the log, needs the entries after it, or it would need the next snapshot as soon as it has
-     * this one. A follower that has been silent for an election timeout does not hold back an urgent compaction.
+     * Limits a compaction to what the followers can spare. A follower that is receiving a snapshot, or catching up
+     * after one, needs the entries that follow it, or it would need another snapshot straight away. A follower that has
+     * been silent for an election timeout does not hold back an urgent compaction.
      */
     long compactableTo(Collection<Progress> followers, long index) {
         long to = index;

@@ -3,19 +3,19 @@ package io.balsa.raft.core;
 import io.balsa.raft.storage.SnapshotInfo;
 
 /**
- * A snapshot on its way to one follower (figure 5.3): a piece at a time, each when the one before has arrived, so that little
- * memory is held and what the follower has already, from an earlier attempt or another leader, is not sent again. First an
- * empty piece asks how much that is.
+ * The state of a snapshot transfer to one follower (figure 5.3). One chunk is in flight at a time, which bounds memory.
+ * An empty first chunk asks how much the follower already has, so that a transfer resumes after an earlier attempt,
+ * even another leader's.
  */
 final class SnapshotTransfer {
 
     private final SnapshotInfo snapshot;
-    private long offset; // as much as the follower has
+    private long offset; // the bytes that the follower has
     private boolean asked;
-    private boolean awaitsPiece; // it is being read
-    private long dueNanos; // when the next piece may go, or the last one is given up for lost
+    private boolean awaitsPiece; // the storage is reading the chunk
+    private long dueNanos; // when to send the next chunk, or resend the last
     private long advancedNanos;
-    private long earliestNanos; // before this the next piece would be too fast
+    private long earliestNanos; // the rate limit allows no chunk before this time
 
     SnapshotTransfer(SnapshotInfo snapshot, long nowNanos) {
         this.snapshot = snapshot;
@@ -28,12 +28,12 @@ final class SnapshotTransfer {
         return snapshot;
     }
 
-    /** Where the next piece begins. */
+    /** The offset of the next chunk. */
     long offset() {
         return offset;
     }
 
-    /** How long the next piece is: empty if it is only to ask what the follower has. */
+    /** The length of the next chunk; 0 until the follower has reported its offset. */
     int nextLength(int pieceBytes) {
         return asked ? (int) Math.min(pieceBytes, snapshot.sizeBytes() - offset) : 0;
     }
@@ -46,12 +46,12 @@ final class SnapshotTransfer {
         return awaitsPiece;
     }
 
-    /** When it is to be looked at again, unless a piece is being read. */
+    /** When the next chunk is due, unless one is being read. */
     long dueNanos() {
         return dueNanos;
     }
 
-    /** When the follower was last known to have more than before. */
+    /** When the follower last made progress. */
     long advancedNanos() {
         return advancedNanos;
     }
@@ -60,21 +60,21 @@ final class SnapshotTransfer {
         awaitsPiece = true;
     }
 
-    /** The piece could not be read: not before then again. */
+    /** Schedules a retry of a chunk that could not be read. */
     void pieceFailed(long againNanos) {
         awaitsPiece = false;
         dueNanos = againNanos;
     }
 
-    /** The piece that was read is not the next one any more, which is due as soon as any. */
+    /** Discards a loaded chunk whose offset is outdated, without delaying the next one. */
     void pieceUnwanted() {
         awaitsPiece = false;
     }
 
     /**
-     * A piece is on its way.
+     * Records a sent chunk.
      *
-     * @param costNanos how long as many bytes take at the highest rate allowed
+     * @param costNanos the time that its bytes take at the rate limit
      */
     void sent(long nowNanos, long costNanos, long lostAfterNanos) {
         awaitsPiece = false;
@@ -82,12 +82,12 @@ final class SnapshotTransfer {
         dueNanos = nowNanos + Math.max(costNanos, lostAfterNanos);
     }
 
-    /** The follower has so much. */
+    /** Records how many bytes the follower reports having. */
     void received(long bytes, long nowNanos) {
         if (bytes > offset) {
             advancedNanos = nowNanos;
         }
-        boolean isNews = !asked || bytes != offset; // else it is heard twice, and the next piece is on its way
+        boolean isNews = !asked || bytes != offset; // false for a duplicate reply
         asked = true;
         offset = Math.min(bytes, snapshot.sizeBytes());
         if (isNews && offset < snapshot.sizeBytes()) {

@@ -5,16 +5,16 @@ import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 
 /**
- * What a {@link Ready} wants done about snapshots.
+ * The snapshot work of a {@link Ready}.
  *
- * @param piece of a leader's snapshot, to be stored; answered by {@link Input.PieceStored} or, if it was the last one and
- *     all of the snapshot is durable, by {@link Input.SnapshotReceived}. There is one at a time
- * @param install a snapshot that was received stands for the log up to its end: to be written, as the entries are, before
- *     the entries of the same Ready; the state machine is to be restored from it
- * @param compactTo entries up to this index are no longer needed; 0 if there is nothing new to drop. After the entries
+ * @param piece a chunk of a leader's snapshot to store, one at a time. The reply is {@link Input.PieceStored}, or
+ *     {@link Input.SnapshotReceived} once the whole snapshot is durable
+ * @param install a received snapshot that replaces the log. Write it before the entries of the same Ready, sync it with
+ *     them, and restore the state machine from it
+ * @param compactTo the index to compact the log to after writing the entries; 0 if unchanged
  */
 public record SnapshotWork(Optional<InstallSnapshot> piece, Optional<SnapshotInfo> install, long compactTo) {
 
-    /** Nothing. */
+    /** No work. */
     public static final SnapshotWork NONE = new SnapshotWork(Optional.empty(), Optional.empty(), 0);
 }

@@ -4,14 +4,14 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 
-/** What a server does about snapshots in any role: stores and installs what it is sent, and lets its log begin later. */
+/** The snapshot handling that all roles share: storing and installing received snapshots, and compacting the log. */
 final class Snapshots {
 
     private final RaftLog log;
     private long trailingEntries;
     private Optional<InstallSnapshot> piece = Optional.empty();
     private boolean storing;
-    private long damagedIndex; // up to here not all of the log can be read any more
+    private long damagedIndex; // the log may be unreadable up to here
 
     Snapshots(RaftLog log, long trailingEntries) {
         this.log = log;
@@ -19,8 +19,8 @@ final class Snapshots {
     }
 
     /**
-     * A piece came. One at a time is stored; the leader sends the others again. None is while a snapshot is being installed:
-     * on a disk that hangs it would be pushed out by later ones before its turn comes.
+     * Stores one chunk at a time and drops others, which the leader resends. Chunks are also dropped during an
+     * installation: on a stalled disk, newer snapshots could displace the one that is waiting to be installed.
      */
     void store(InstallSnapshot part) {
         if (!storing && !log.isInstalling()) {
@@ -33,7 +33,7 @@ final class Snapshots {
         storing = false;
     }
 
-    /** All of it is here. What it stands for is committed, whoever sent it and whoever leads by now. */
+    /** Handles a complete snapshot. Its entries are committed, regardless of its sender and the current leader. */
     void onReceived(SnapshotInfo snapshot) {
         storing = false;
         log.compareWithCommitted(snapshot.last());
@@ -51,7 +51,7 @@ final class Snapshots {
         log.snapshotTaken(input.snapshot());
     }
 
-    /** Lets go of entries that a snapshot covers, save those that are kept for followers, and can be. */
+    /** Compacts the entries that a snapshot covers, except readable ones that are retained for followers. */
     void compact(Role role) {
         long covered = Math.max(log.restorableIndex() - trailingEntries, Math.min(log.restorableIndex(), damagedIndex));
         if (covered > log.baseIndex()) {
@@ -73,7 +73,7 @@ final class Snapshots {
         return piece.isEmpty();
     }
 
-    /** What the next Ready wants done. */
+    /** Takes the snapshot work for the next Ready. */
     SnapshotWork takeWork(long number) {
         Optional<InstallSnapshot> part = piece;
         piece = Optional.empty();

@@ -22,13 +22,12 @@ import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.storage.LogPosition;
 
 /**
- * "If a server receives a request with a stale term number, it rejects the request" (section 3.3), so that its sender
- * learns the term. Stale replies are dropped. Pre-votes do not come here: their term is settled by the role.
+ * Handles messages from earlier terms. "If a server receives a request with a stale term number, it rejects the
+ * request" (section 3.3), so that the sender learns the term. Stale replies are dropped. The roles handle pre-votes.
  *
- * <p>A rejection bears the current term, and by now its receiver may lead just that: so it must say nothing that would
- * count as an answer to a request of that term, no round of heartbeats, no place in the log and no part of a snapshot.
- * So is a vote of an earlier term refused as if it had been asked for beforehand: what answers no pre-vote of the
- * present term teaches the term, and counts in no election.
+ * <p>A rejection carries the current term, and its receiver may be that term's leader or candidate by now. So it must
+ * not look like a reply to a current request: it names no heartbeat round, log index or snapshot. For the same reason a
+ * stale RequestVote gets a PreVoteReply for the old term, which counts in no election.
  */
 final class StaleMessageAnswer implements Message.Handler {
 
@@ -64,7 +63,7 @@ final class StaleMessageAnswer implements Message.Handler {
     @Override
     public void onInstallSnapshotReply(InstallSnapshotReply reply) {}
 
-    /** Whoever wanted to hand over leads no more. */
+    /** The leader that requested the transfer has been deposed. */
     @Override
     public void onTimeoutNow(TimeoutNow request) {}
 
@@ -83,7 +82,7 @@ final class StaleMessageAnswer implements Message.Handler {
         throw new AssertionError("a pre-vote's reply is never stale");
     }
 
-    /** The answer is void, but not the news that this server is no member any more: whoever follows, hears none of that. */
+    /** The vote is stale, but a candidate still acts on a report of its removal. */
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
         if (core.role() == RaftRole.CANDIDATE && core.candidacy().isRemovedBy(reply.removedAt())) {
@@ -100,11 +99,11 @@ final class StaleMessageAnswer implements Message.Handler {
     @Override
     public void onHeartbeatReply(HeartbeatReply reply) {}
 
-    /** The sender will ask whoever leads now, as soon as it hears of it. */
+    /** The sender will use the current leader once it hears from it. */
     @Override
     public void onReadRequest(ReadRequest request) {}
 
-    /** The index is still good, but its reader has given up this leader already. */
+    /** The index is still valid, but the read failed when the term changed. */
     @Override
     public void onReadReply(ReadReply reply) {}
 

@@ -10,8 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Keeps in the membership which store each voter votes from, so that a voter whose disk was wiped is recognised: its vote is
- * taken away, and given back when it has caught up (the guard against amnesia). Of a leader, when nothing else is changed.
+ * Records each voter's store id in the membership, to detect a voter whose disk was wiped. Such a voter is demoted, and
+ * promoted again once it has caught up (ADR 25). The leader makes these changes only while no other is in progress.
  */
 final class StoreKeeper {
 
@@ -27,7 +27,7 @@ final class StoreKeeper {
         this.begunNanos = core.nowNanos();
     }
 
-    /** The membership with the stores of all voters that are known by now. */
+    /** The membership with the voters' store ids filled in, as far as they are known. */
     Membership withKnownStores(Membership membership) {
         Membership known = membership;
         for (Member member : membership.members().values()) {
@@ -58,7 +58,7 @@ final class StoreKeeper {
         return follower == null ? 0 : follower.storeId();
     }
 
-    /** What is to be changed in the membership, if anything. */
+    /** The next membership to append, if any: a demotion, a promotion or newly learned store ids, in that order. */
     Optional<Membership> improvement() {
         Membership membership = log.membership();
         Optional<Membership> without = withoutForgetful(membership);
@@ -69,7 +69,7 @@ final class StoreKeeper {
         return promoted.isPresent() ? promoted : withNewStores(membership);
     }
 
-    /** One who has forgotten its promises has no vote for the time being. Its store is the new one from now on. */
+    /** Demotes a member that has lost its store, and records its new store id. */
     private Optional<Membership> withoutForgetful(Membership membership) {
         for (Member member : membership.members().values()) {
             Progress follower = leader.follower(member.id());
@@ -87,7 +87,7 @@ final class StoreKeeper {
         return Optional.empty();
     }
 
-    /** Who learns under a store has had a vote, be it under an earlier leader, and gets it back. */
+    /** A learner with a recorded store id was demoted after losing its disk. Promotes it once it has caught up. */
     private Optional<Membership> withPromoted(Membership membership) {
         for (NodeId id : membership.learners()) {
             if (membership.storeOf(id) != 0 && leader.hasCaughtUp(id)) {
@@ -107,7 +107,7 @@ final class StoreKeeper {
         return new Membership(membership.members(), voters, Collections.emptySortedSet(), learners);
     }
 
-    /** All at once if that is possible soon, so that a young cluster does not change its membership for each voter. */
+    /** Waits briefly for all voters' store ids, so that a new cluster records them in one membership change. */
     private Optional<Membership> withNewStores(Membership membership) {
         var unknown = new ArrayList<NodeId>();
         for (NodeId id : membership.voters()) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Those who asked this server, when it led, to hand over, and wait until it is known who leads now. */
+/** Holds the transfer requests of a leader that has stepped down, until the next leader is known. */
 final class SuccessorWatch {
 
     private record Waiting(long request, long deadlineNanos) {}
@@ -22,7 +22,7 @@ final class SuccessorWatch {
         waiting.add(new Waiting(request, core.nowNanos() + 2 * core.settings().electionTimeoutNanos()));
     }
 
-    /** Tells whoever can be told by now. */
+    /** Answers the waiting requests if a leader is known or their deadline has passed. */
     void look() {
         if (waiting.isEmpty()) {
             return;

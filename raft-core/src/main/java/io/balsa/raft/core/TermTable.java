@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The term of every index, one row for each term: so the log matching checks of section 3.5 need no disk. Rows ascend in
- * index and term.
+ * Maps each log index to its term, with one row per term, so that log matching (section 3.5) needs no disk access. Rows
+ * ascend in index and term.
  */
 final class TermTable {
 
@@ -88,7 +88,7 @@ final class TermTable {
         lastIndex = index - 1;
     }
 
-    /** The table begins after this index from now on; what comes after stays as it is. */
+    /** Drops the rows up to this index, which becomes the base. */
     void compactTo(long index) {
         assert covers(index) : index + " is not within " + base + " to " + lastIndex;
         base = new LogPosition(index, termAt(index));
@@ -102,7 +102,7 @@ final class TermTable {
         starts.set(0, new LogPosition(Math.max(first.index(), index + 1), first.term()));
     }
 
-    /** Forgets everything: a snapshot stands for the log up to its position, and nothing comes after. */
+    /** Empties the table, and makes the snapshot's last position its base. */
     void resetTo(LogPosition snapshot) {
         base = snapshot;
         starts.clear();

@@ -95,7 +95,9 @@ final class Transfer {
         deadlineNanos = core.nowNanos() + core.settings().electionTimeoutNanos();
     }
 
-    /** Asks the successor as soon as it has everything, and again with each heartbeat, because a message may be lost. */
+    /**
+     * Advances the transfer. TimeoutNow is sent once the successor has the whole log, and resent with each heartbeat.
+     */
     void settle(boolean heartbeat) {
         if (search != null && successor != null && candidates.readiness(successor) == Readiness.UNABLE) {
             failHandOver(search, ChangeRefusal.NO_SUCCESSOR);
@@ -184,7 +186,7 @@ final class Transfer {
         successor = null;
     }
 
-    /** When it is to be looked at again, if that is before {@code otherNanos}. */
+    /** The earlier of {@code otherNanos} and the deadline of the current phase. */
     long earlierDeadline(long otherNanos) {
         return search != null && deadlineNanos - otherNanos < 0 ? deadlineNanos : otherNanos;
     }

@@ -1,10 +1,11 @@
 /**
- * The consensus algorithm: no threads, no clock, no random numbers but those it is given, no files, no sockets, no logging.
+ * The consensus algorithm, as a deterministic state machine. Internal. It uses no threads, clocks, I/O or logging,
+ * and only the random generator that it is given.
  *
- * <p>It is a function that can be read. There is one way in, {@link io.balsa.raft.core.Input}: everything that can happen
- * to a server. There is one way out, {@link io.balsa.raft.core.Ready}: everything it wants done. Between them stand the
- * roles of figure 3.3 of the dissertation, {@code Follower}, {@code PreCandidate}, {@code Candidate} and {@code Leader},
- * each with the data that mean something in it.
+ * <p>Every event enters as an {@link io.balsa.raft.core.Input}, and all resulting work leaves in a
+ * {@link io.balsa.raft.core.Ready}. Section and figure numbers refer to Ongaro's dissertation. Each role of figure 3.3
+ * is a class: {@code Follower}, {@code PreCandidate}, {@code Candidate} and {@code Leader},
+ * each with its own state.
  *
  * <p>Start with {@code Input} and {@code Ready}; then {@code RaftCore}, the rules for all servers; then
  * {@code Follower.onAppendEntries} with figure 3.1 beside it; then {@code Campaigner}, {@code Candidate} and
@@ -18,7 +19,7 @@
  *   <tr><td>3.5</td><td>log replication</td><td>Follower.onAppendEntries, RaftLog.merge, Replicator, Progress</td></tr>
  *   <tr><td>3.6.1</td><td>election restriction</td><td>Role.onRequestVote, LogPosition</td></tr>
  *   <tr><td>3.6.2</td><td>commitment of earlier terms</td><td>Commitment</td></tr>
- *   <tr><td>3.8</td><td>persist before you speak</td><td>AfterSync, Outbox, RaftLog.persisted</td></tr>
+ *   <tr><td>3.8</td><td>persistence before replies</td><td>AfterSync, Outbox, RaftLog.persisted</td></tr>
  *   <tr><td>4.1, 4.3</td><td>memberships</td><td>MembershipHistory, Quorum</td></tr>
  *   <tr><td>6.2</td><td>a leader without a majority</td><td>Leader.onTimePassed</td></tr>
  *   <tr><td>6.4</td><td>reads</td><td>ReadQueue, ForwardedReads</td></tr>
@@ -26,11 +27,11 @@
  *   <tr><td>10.2</td><td>pipelining, parallel disk writes</td><td>Ready, Inflight, ProposalQuota</td></tr>
  * </table>
  *
- * <p>The rule of section 3.8, that nothing is said before it is on the disk, is kept by type: what others will count on is
- * an {@link io.balsa.raft.message.AfterSync}. The server's own vote and its own entries count for it only when the disk has
- * them, too.
+ * <p>Types enforce the rule of section 3.8: a message that depends on persistent state is an
+ * {@link io.balsa.raft.message.AfterSync}, and waits for the disk. A server's own vote and entries also count only
+ * once they are durable.
  *
- * <p>What is iterated is sorted, so that the same inputs give the same outputs.
+ * <p>Collections are iterated in a defined order, so that the same inputs give the same outputs.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.core;

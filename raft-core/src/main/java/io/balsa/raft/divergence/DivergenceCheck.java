@@ -16,21 +16,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what servers report of their {@link HashWindow}s at checkpoints. A leader has one for as long as it leads, and
- * tells it its own reports as well as those of others.
+ * Compares the hashes that servers report at checkpoints. A leader keeps one for its term, and passes it all reports,
+ * including its own.
  *
- * <p><b>Who is right?</b> Whoever has the hash that a quorum of voters has. A quorum and not the majority of the reports that
- * happen to be there, because to be named has consequences, and the reports that are still to come may turn the scales. A
- * learner's report decides nothing, but a learner is named like a voter.
+ * <p>The correct hash is the one that a quorum of voters reports. A majority of the reports so far is not enough: a
+ * diverged server is quarantined, and later reports could reverse the result. Learners are checked, but do not count
+ * toward the quorum.
  *
- * <p><b>What is forgotten?</b> The reports of all but the last {@value #MAX_OPEN} checkpoints: who reports one that was left
- * behind is compared again when it has caught up. Nothing is missed by that, since a difference stays in all hashes after it.
+ * <p>Only the last {@value #MAX_OPEN} checkpoints are kept, so a lagging server is compared once it has caught up. That
+ * misses nothing, because a difference persists in all later hashes.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 public final class DivergenceCheck {
 
-    /** For how many checkpoints reports are kept. */
+    /** The number of checkpoints whose reports are kept. */
     public static final int MAX_OPEN = 8;
 
     /** The reports of a checkpoint. */
@@ -39,7 +39,7 @@ public final class DivergenceCheck {
         private boolean isDecided;
     }
 
-    /** A server that was named. */
+    /** A server that was found to have diverged. */
     private static final class Case {
         private long differsAt;
         private @Nullable HashSpan span;
@@ -55,20 +55,21 @@ public final class DivergenceCheck {
     private final NavigableMap<Long, Reports> open = new TreeMap<>();
     private final NavigableMap<NodeId, Case> cases = new TreeMap<>();
     private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
-    private final NavigableMap<NodeId, Long> renewedAt = new TreeMap<>(); // reports up to there are of an earlier state
+    private final NavigableMap<NodeId, Long> renewedAt =
+            new TreeMap<>(); // reports up to here predate a state replacement
     private final SortedSet<NodeId> unknown = new TreeSet<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
     private long leftBehind;
     private long agreedUpTo;
 
-    /** Nobody has reported yet. */
+    /** Creates a check without reports. */
     public DivergenceCheck(Membership membership, int interval) {
         this.membership = Objects.requireNonNull(membership, "membership");
         this.interval = interval;
     }
 
-    /** Another membership decides from the next report on. Whoever is no member any more is forgotten. */
+    /** Sets the membership that judges later reports, and forgets removed members. */
     public void membership(Membership next) {
         membership = Objects.requireNonNull(next, "next");
         SortedSet<NodeId> gone = new TreeSet<>(equalUpTo.keySet());
@@ -82,11 +83,11 @@ public final class DivergenceCheck {
     }
 
     /**
-     * A server reports its hash at a checkpoint. A report that is repeated, of a stranger, of a checkpoint that was left
-     * behind or of an index that is none, changes nothing.
+     * Records a server's hash at a checkpoint. Duplicates, reports from non-members, and reports for a discarded
+     * checkpoint or another index are ignored.
      *
-     * @param hash empty if the server does not know it: then it does not differ, and does not count
-     * @return what follows from it, if anything new does
+     * @param hash empty if the server does not know it; the server then neither diverges nor counts
+     * @return the verdict, if the report leads to a new one
      */
     public Optional<Verdict> onReport(NodeId server, long checkpoint, OptionalLong hash) {
         if (!membership.contains(server) || checkpoint < 1 || checkpoint % interval != 0) {
@@ -140,11 +141,11 @@ public final class DivergenceCheck {
         equalUpTo.merge(server, checkpoint, Math::max);
         Case named = cases.get(server);
         if (named != null && named.differsAt < checkpoint) {
-            cases.remove(server); // its state was replaced: a difference does not go away by itself
+            cases.remove(server); // its state was replaced: a difference never heals by itself
         }
     }
 
-    /** Whether that is news. */
+    /** Records a mismatch, and returns whether the server has newly diverged. */
     private boolean differs(NodeId server, long checkpoint) {
         if (equalUpTo(server) >= checkpoint) {
             return false; // a late report from before its state was replaced
@@ -179,10 +180,10 @@ public final class DivergenceCheck {
     }
 
     /**
-     * A server tells its window: one that was named, or one of the majority that others are compared with.
+     * Records the recent hashes of a diverged server, or of a majority server as the reference.
      *
-     * @return where servers that were named began to differ, each once: as soon as there is its span, and one of a server
-     *     that agreed at the checkpoint at which the other was named
+     * @return the first difference of each diverged server, once. That needs its span, and the span of a server that
+     *     agreed with the quorum at the checkpoint where it diverged
      */
     public List<FirstDifference> onSpan(NodeId server, HashSpan span) {
         Case named = cases.get(server);
@@ -208,7 +209,7 @@ public final class DivergenceCheck {
             return Optional.empty();
         }
         if (equalUpTo(referenceServer) < named.differsAt) {
-            return Optional.empty(); // not known to be right at that checkpoint
+            return Optional.empty(); // the reference is not verified up to that checkpoint
         }
         named.isLocated = true;
         named.span = null;
@@ -221,8 +222,8 @@ public final class DivergenceCheck {
     }
 
     /**
-     * The state of a server was replaced: nothing that it said counts any more, and nothing that it says of the checkpoints
-     * that are known so far, because that may be said late. From the next one on it is compared again.
+     * Discards a server's reports because its state was replaced. Its reports for the checkpoints known so far may be
+     * delayed ones and are ignored, so comparison resumes at the next checkpoint.
      */
     public void forget(NodeId server) {
         anew(server);
@@ -230,8 +231,8 @@ public final class DivergenceCheck {
     }
 
     /**
-     * The state of a server was replaced, and nothing that is reported of the one before is passed on any more: what it says
-     * from now on counts at once, and nothing that it said before.
+     * Discards a server's reports because its state was replaced. Unlike with {@link #forget}, new reports count
+     * immediately, so the caller must filter out those of the old state.
      */
     public void anew(NodeId server) {
         renewedAt.remove(server);
@@ -245,12 +246,12 @@ public final class DivergenceCheck {
         }
     }
 
-    /** Who was named, and has neither agreed again nor been forgotten since. */
+    /** The servers that diverged, and have neither agreed again nor been forgotten since. */
     public SortedSet<NodeId> diverged() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(cases.keySet()));
     }
 
-    /** Who does not know its hash, by its last report. */
+    /** The servers whose last report had no hash. */
     public SortedSet<NodeId> unknown() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(unknown));
     }

@@ -3,10 +3,10 @@ package io.balsa.raft.divergence;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * Where a server's results began to be others than those of the majority.
+ * Where a server's results began to differ from the majority's.
  *
- * @param server who differs
- * @param indexes the first entry with another result is one of these; exactly one, if the windows of both reach back to the
+ * @param server the diverged server
+ * @param indexes contains the first entry with a different result. It is exact if both hash windows reach back to the
  *     last checkpoint at which they agreed
  */
 public record FirstDifference(NodeId server, IndexRange indexes) {}

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Rolling hashes of entries that follow one another: what a server tells of its {@link HashWindow}. Immutable.
+ * The rolling hashes of consecutive entries, copied from a {@link HashWindow}. Immutable.
  *
- * <p>As bytes, big-endian: index of the first (u64), then the hashes (u64 each), as many as there are bytes.
+ * <p>The encoding is big-endian: the first index (u64), then the hashes (u64 each) up to the end of the data.
  */
 public final class HashSpan {
 
@@ -31,15 +31,15 @@ public final class HashSpan {
         return new HashSpan(firstIndex, hashes.clone());
     }
 
-    /** The same, of an array that nobody else has. */
+    /** Like {@link #of}, but takes ownership of the array. */
     static HashSpan owning(long firstIndex, long[] hashes) {
         return new HashSpan(firstIndex, hashes);
     }
 
     /**
-     * The span that {@link #encode} made these bytes of.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException if the bytes are none
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static HashSpan decode(byte[] bytes) {
         if (bytes.length < Long.BYTES || bytes.length % Long.BYTES != 0 || bytes.length / Long.BYTES - 1 > MAX_COUNT) {
@@ -69,17 +69,17 @@ public final class HashSpan {
         return firstIndex + hashes.length - 1;
     }
 
-    /** The hash up to and including the entry at {@code index}, which is one of the span's. */
+    /** The hash up to and including the entry at {@code index}, which must be within the span. */
     public long hashAt(long index) {
         return hashes[Math.toIntExact(index - firstIndex)];
     }
 
     /**
-     * Where this span and another first differ.
+     * Finds where this span and another first differ.
      *
-     * @param equalUpTo up to there the two servers are known to have agreed
-     * @param differAt there, after that, they are known to have differed
-     * @return the narrowest range that the spans tell; empty if they say that there is no difference
+     * @param equalUpTo the two servers are known to agree up to this index
+     * @param differAt a later index at which they are known to differ
+     * @return the narrowest range that the spans support; empty if they show no difference
      */
     Optional<IndexRange> firstDifference(HashSpan other, long equalUpTo, long differAt) {
         long from = equalUpTo + 1;
@@ -87,7 +87,7 @@ public final class HashSpan {
         long last = Math.min(Math.min(lastIndex(), other.lastIndex()), differAt);
         for (long index = Math.max(Math.max(firstIndex, other.firstIndex), from); index <= last; index++) {
             if (hashAt(index) != other.hashAt(index)) {
-                to = index; // and so do all after it: a difference is never forgotten
+                to = index; // all later hashes differ too
                 break;
             }
             from = index + 1;

@@ -8,19 +8,19 @@ import java.nio.LongBuffer;
 import java.util.OptionalLong;
 
 /**
- * The rolling hashes of the last entries that a server applied, two checkpoint intervals of them: so that, when the reports
- * of a checkpoint do not agree, the server can still tell the hashes of all entries since the checkpoint before. It grows to 16
- * bytes for each index of an interval.
+ * The rolling hashes of the entries that a server applied in the last two checkpoint intervals. When reports for a
+ * checkpoint disagree, the server can thus supply every hash since the previous one. The window grows to 16 bytes per
+ * index of an interval.
  *
- * <p>What a snapshot says of it, big-endian: version {@value #VERSION} (u8), index (u64) and hash (u64) of the last entry,
- * number of hashes (u32), and the hashes of the last entries (u64 each), that of the last entry at the end.
+ * <p>Its snapshot section is big-endian: version {@value #VERSION} (u8), the last entry's index (u64) and hash (u64),
+ * the number of hashes (u32), and the hashes (u64 each), oldest first.
  *
- * <p>A server that was restored from a snapshot without that does not know what the hashes are, and never will: it reports
- * nothing, which is no difference. For one thread.
+ * <p>A server restored from a snapshot without that section cannot compute its hashes. It reports none, which does not
+ * count as divergence. Not thread-safe.
  */
 public final class HashWindow {
 
-    /** The usual distance of checkpoints. The same on all servers, for what is compared are the checkpoints of all. */
+    /** The default number of entries between checkpoints. All servers must use the same interval. */
     public static final int DEFAULT_INTERVAL = 1024;
 
     /** Version of the format. */
@@ -29,11 +29,11 @@ public final class HashWindow {
     private static final int INITIAL_CAPACITY = 16;
 
     private final int interval;
-    private long[] ring; // the hash at an index is at that index modulo the length; grows to two intervals
+    private long[] ring; // indexed by log index modulo length; grows to two intervals
     private final boolean isKnown;
     private long lastIndex;
     private long lastHash;
-    private int lastSlot; // that of the last index: to find it would take a division for each entry
+    private int lastSlot; // the last index's slot, cached to avoid a division per entry
     private int sinceCheckpoint; // the last index modulo the interval
     private int count;
 
@@ -66,17 +66,17 @@ public final class HashWindow {
         }
     }
 
-    /** Of a server that has applied nothing yet. */
+    /** The window of a server that has applied nothing yet. */
     public static HashWindow atStart(int interval) {
         return new HashWindow(interval, 0, RollingHash.START, true);
     }
 
-    /** Of a server whose state came, without hashes, from a snapshot that ends at {@code index}. */
+    /** The window of a server restored from a snapshot that ends at {@code index} and has no hashes. */
     public static HashWindow unknownAfter(long index, int interval) {
         return new HashWindow(interval, index, 0, false);
     }
 
-    /** Of a server that resumes after the entry at {@code index}, and knows only that entry's hash. */
+    /** The window of a server that resumes after the entry at {@code index}, and knows only that entry's hash. */
     public static HashWindow resumedAfter(long index, long hash, int interval) {
         HashWindow window = new HashWindow(interval, index, hash, true);
         window.ring[window.lastSlot] = hash;
@@ -84,7 +84,7 @@ public final class HashWindow {
         return window;
     }
 
-    /** Rolls on over the entry after the last: see {@link RollingHash#next}. */
+    /** Adds the hash of the next entry: see {@link RollingHash#next}. */
     public void add(long index, int kind, ByteBuffer payload, byte[] result) {
         if (index != lastIndex + 1) {
             throw new IllegalArgumentException("entry " + index + " does not follow entry " + lastIndex);
@@ -119,12 +119,12 @@ public final class HashWindow {
         return (int) (index % ring.length);
     }
 
-    /** Whether the last index is one that is reported. */
+    /** Whether the last index is a checkpoint. */
     public boolean isAtCheckpoint() {
         return lastIndex > 0 && sinceCheckpoint == 0;
     }
 
-    /** How far checkpoints are apart. */
+    /** The number of entries between checkpoints. */
     public int interval() {
         return interval;
     }
@@ -139,13 +139,13 @@ public final class HashWindow {
         return isKnown ? OptionalLong.of(lastHash) : OptionalLong.empty();
     }
 
-    /** The hash up to and including the entry at {@code index}; empty if that is not known, or not any more. */
+    /** The hash up to and including the entry at {@code index}; empty if unknown or outside the window. */
     public OptionalLong hashAt(long index) {
         boolean has = index <= lastIndex && index > lastIndex - count;
         return has ? OptionalLong.of(ring[slotOf(index)]) : OptionalLong.empty();
     }
 
-    /** The hashes that it has, copied: no more than two intervals. */
+    /** A copy of the window's hashes, which cover at most two intervals. */
     public HashSpan span() {
         long first = lastIndex - count + 1;
         long[] hashes = new long[count];
@@ -155,7 +155,7 @@ public final class HashWindow {
         return HashSpan.owning(first, hashes);
     }
 
-    /** A copy, for whoever writes it while this one goes on. */
+    /** A copy that another thread can write while this window advances. */
     public HashWindow copy() {
         return new HashWindow(this);
     }
@@ -181,8 +181,8 @@ public final class HashWindow {
     /**
      * Reads the section of a snapshot.
      *
-     * @param interval of this server; if another wrote the section, as much of it is kept as there is room for
-     * @throws IOException if it cannot be read, is of an unknown version, or contradicts itself
+     * @param interval this server's interval; if the writer's was larger, only the newest hashes are kept
+     * @throws IOException if the section is unreadable or inconsistent, or has an unknown version
      */
     public static HashWindow readFrom(DataInput in, int interval) throws IOException {
         int version = in.readUnsignedByte();
@@ -196,7 +196,7 @@ public final class HashWindow {
         HashWindow window = new HashWindow(interval, lastIndex, lastHash, true);
         window.growTo(count);
         for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
-            window.ring[window.slotOf(index)] = in.readLong(); // the newer takes the place of the older
+            window.ring[window.slotOf(index)] = in.readLong(); // newer hashes overwrite older ones
         }
         window.count = Math.min(count, window.ring.length);
         check(

@@ -1,10 +1,10 @@
 package io.balsa.raft.divergence;
 
 /**
- * Indexes of which one is meant: the first at which two servers differ is one of these.
+ * An inclusive range that contains the first index at which two servers differ.
  *
- * @param from the first
- * @param to the last; the same as {@code from} if it is known exactly
+ * @param from the lowest possible index
+ * @param to the highest possible index; equal to {@code from} if the index is known exactly
  */
 public record IndexRange(long from, long to) {
 
@@ -14,7 +14,7 @@ public record IndexRange(long from, long to) {
         }
     }
 
-    /** Whether it is known exactly. */
+    /** Whether the range is a single index. */
     public boolean isExact() {
         return from == to;
     }

@@ -4,23 +4,22 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A number of 64 bits for everything that was applied up to an index, and for what came out of it: the same on every server
- * whose state machine is deterministic.
+ * A 64-bit hash of all entries applied up to an index, and of their results. It is the same on every server whose state
+ * machine is deterministic.
  *
- * <p>Words of 8 bytes, little-endian, are mixed in one after the other, each by an exclusive or, a multiplication with an
- * odd number, a rotation and an addition. Each of these can be undone, so two histories that differ in one word only never
- * meet; those that differ in more meet by chance, once in about 2<sup>64</sup>. That is enough for what this is against, a
- * program that errs: it is no cryptographic hash, and who can choose results can make two meet. An entry's number depends on
- * all entries before it, so a difference is never forgotten.
+ * <p>Each little-endian 8-byte word is mixed in by an exclusive or, a multiplication by an odd number, a rotation and
+ * an addition. All four are invertible, so histories that differ in one word never collide, and others collide with a
+ * probability of about 2<sup>-64</sup>. That suffices to detect bugs, but the hash is not cryptographic. Each hash
+ * depends on all earlier entries, so a difference persists.
  *
- * <p>The numbers are compared between servers and stand in snapshots: the function never changes.
+ * <p>Hashes are compared between servers and stored in snapshots, so the function must never change.
  */
 public final class RollingHash {
 
-    /** The hash of nothing: before the first entry. */
+    /** The hash before the first entry. */
     public static final long START = 0x9e3779b97f4a7c15L;
 
-    /** The byte order of words. A payload in a buffer of this order is hashed without another view of it. */
+    /** The byte order of words. A payload in this order is hashed without allocating a view. */
     public static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private static final long PRIME_1 = 0x9e3779b185ebca87L; // of xxHash
@@ -33,15 +32,15 @@ public final class RollingHash {
     /**
      * The hash up to and including an entry.
      *
-     * @param previous the hash up to the entry before it
-     * @param index of the entry
-     * @param kind code of the entry's kind
-     * @param payload of the entry, from position to limit; not changed
-     * @param result what came out of it; empty for an entry that gives none
+     * @param previous the hash up to the preceding entry
+     * @param index the entry's index
+     * @param kind the code of the entry's kind
+     * @param payload the entry's bytes from position to limit; not modified
+     * @param result the entry's result; empty if it has none
      */
     public static long next(long previous, long index, int kind, ByteBuffer payload, byte[] result) {
         long hash = mix(mix(previous, index), kind);
-        // The lengths come first, so that no byte can belong to the payload here and to the result there.
+        // The lengths come first, so that the boundary between payload and result is unambiguous.
         hash = mix(hash, (long) payload.remaining() << Integer.SIZE | result.length);
         hash = mix(
                 hash, payload.order() == ORDER ? payload : payload.duplicate().order(ORDER));
@@ -56,7 +55,7 @@ public final class RollingHash {
         int end = in.limit();
         long mixed = hash;
         if (end - at >= STRIPE_BYTES) {
-            // Four lanes, because a processor multiplies several numbers at once if none waits for the other.
+            // Four independent lanes let the CPU run the multiplications in parallel.
             long a = hash;
             long b = hash + PRIME_1;
             long c = hash + PRIME_2;
@@ -80,10 +79,10 @@ public final class RollingHash {
     }
 
     private static long mix(long hash, long word) {
-        return Long.rotateLeft((hash ^ word) * PRIME_1, BITS) + PRIME_2; // the sum, so that 0 does not stay 0
+        return Long.rotateLeft((hash ^ word) * PRIME_1, BITS) + PRIME_2; // the addition keeps 0 from staying 0
     }
 
-    /** So that each bit of the state depends on each bit of the entry (the finalizer of xxHash). */
+    /** Makes each output bit depend on each input bit, as xxHash's finalizer does. */
     private static long spread(long hash) {
         long spread = (hash ^ hash >>> 33) * PRIME_2;
         spread = (spread ^ spread >>> 29) * PRIME_1;

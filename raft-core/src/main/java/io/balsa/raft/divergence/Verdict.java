@@ -7,21 +7,21 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the reports of a checkpoint say. Immutable. */
+/** The outcome of comparing the reports for one checkpoint. Immutable. */
 public sealed interface Verdict {
 
     /** The index whose hashes were compared. */
     long checkpoint();
 
-    /** A quorum has the same hash, and nobody who has reported has another, save those that were named before. */
+    /** A quorum has the same hash, and no reporting server has newly diverged. */
     record Agreed(long checkpoint) implements Verdict {}
 
     /**
-     * A quorum has the same hash, and these servers have another: their state machines are not in the state that the
-     * commands lead to. Each is named once, until it is forgotten or agrees again.
+     * A quorum has the same hash, and some servers have another. Each is reported once, until it is forgotten or agrees
+     * again.
      *
-     * @param minority who is to be put in quarantine; ask them for their {@link HashSpan}
-     * @param majority who has the hash of the quorum; ask any one of them for its span, too
+     * @param minority the servers to quarantine; request the {@link HashSpan} of each
+     * @param majority the servers with the quorum's hash; request the span of any one as the reference
      */
     record Diverged(long checkpoint, SortedSet<NodeId> minority, SortedSet<NodeId> majority) implements Verdict {
         public Diverged {
@@ -31,10 +31,10 @@ public sealed interface Verdict {
     }
 
     /**
-     * A quorum has reported, but no quorum has the same hash: some state machine errs, and nobody can tell whose. Another
-     * report may decide it yet.
+     * A quorum has reported, but no quorum has the same hash. Some state machine is faulty, but it is not known which.
+     * A later report may still decide.
      *
-     * @param hashes of everybody who has reported
+     * @param hashes the hash of each server that has reported
      */
     record Undecidable(long checkpoint, SortedMap<NodeId, Long> hashes) implements Verdict {
         public Undecidable {

@@ -9,7 +9,7 @@ import java.util.List;
  * The leader's request to append {@code runs} right after {@code previous} (figure 3.1).
  *
  * @param previous prevLogIndex and prevLogTerm
- * @param runs in order and without a gap; empty when the leader only wants to know where the follower stands
+ * @param runs contiguous entries; empty when the leader only probes the follower's log
  * @param leaderCommit the leader's commit index
  */
 public record AppendEntries(
@@ -28,7 +28,7 @@ public record AppendEntries(
         }
     }
 
-    /** Index of the last entry, or of the previous one if there is none: up to where this request speaks of the log. */
+    /** The index of the last entry, or the previous index if the request is empty. */
     public long lastIndex() {
         return runs.isEmpty() ? previous.index() : runs.get(runs.size() - 1).lastIndex();
     }

@@ -3,15 +3,15 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * The follower's log agrees with the leader's up to {@code matchIndex}, on its disk.
+ * The follower's log matches the leader's up to {@code matchIndex}, and is durable.
  *
- * @param matchIndex the last index the request spoke of, and never more than that: what comes after it may differ
- * @param storeId the store that the sender has it in; 0 if it is not known
+ * @param matchIndex the last index known to match; the follower's later entries may differ
+ * @param storeId the sender's store id; 0 if unknown
  */
 public record AppendEntriesAccepted(long term, NodeId from, NodeId to, long matchIndex, long storeId)
         implements AfterSync {
 
-    /** The answer of a server whose store is not known. */
+    /** A reply without a store id. */
     public AppendEntriesAccepted(long term, NodeId from, NodeId to, long matchIndex) {
         this(term, from, to, matchIndex, 0);
     }

@@ -4,14 +4,13 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.LogPosition;
 
 /**
- * The follower's log has no entry at the request's previous position, or the request is of an earlier term.
+ * The follower has no entry at the request's previous position, or the request's term is stale.
  *
- * @param rejectedIndex the previous index of the request, or {@link #STALE_TERM}
- * @param hint the highest position of the follower's log at which the two may still agree: not above the request's
- *     previous index, nor of a later term. It saves a round trip for each entry (section 3.5). Zero with
- *     {@link #STALE_TERM}
- * @param lost whether the log ends before entries that this server has acknowledged: it lost them to damage. The leader must not
- *     count on anything past the hint any more, and send it again
+ * @param rejectedIndex the request's previous index, or {@link #STALE_TERM}
+ * @param hint the highest position at which the logs may still match: neither its index nor its term exceeds that of
+ *     the request's previous position. It saves a round trip per entry (section 3.5). Zero with {@link #STALE_TERM}
+ * @param lost whether the follower has lost acknowledged entries to corruption. The leader must stop counting the
+ *     entries after the hint, and resend them
  */
 public record AppendEntriesRejected(
         long term, NodeId from, NodeId to, long rejectedIndex, LogPosition hint, boolean lost) implements AfterSync {
@@ -21,7 +20,7 @@ public record AppendEntriesRejected(
         this(term, from, to, rejectedIndex, hint, false);
     }
 
-    /** In place of an index, which is said of no log: only the term is rejected. */
+    /** The rejected index of a reply that rejects only the request's term. */
     public static final long STALE_TERM = 0;
 
     @Override

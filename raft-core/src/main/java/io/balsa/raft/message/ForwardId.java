@@ -1,11 +1,10 @@
 package io.balsa.raft.message;
 
 /**
- * Names a proposal that a server passes on. No two proposals of a server ever have the same name.
+ * Identifies a forwarded proposal uniquely among those of its sender.
  *
- * @param life drawn when the server is started, so that what belongs to an earlier life of it is not taken for what
- *     belongs to this
- * @param number 1, 2, 3, … within that life, in the order in which they were passed on
+ * @param life a random number for the sender's incarnation, so that ids from before a restart never match
+ * @param number the proposal's sequence number within that incarnation, from 1
  */
 public record ForwardId(long life, long number) {
 

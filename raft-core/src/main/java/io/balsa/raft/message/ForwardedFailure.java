@@ -4,23 +4,25 @@ import io.balsa.raft.cluster.NodeId;
 import java.util.Optional;
 
 /**
- * The answer to a {@link ForwardedProposal} of which nothing came, or nobody knows what.
+ * The reply to a {@link ForwardedProposal} that failed or whose outcome is unknown.
  *
- * @param id what the follower called it
- * @param leader who leads instead of the sender, if that is the reason and the sender knows
+ * @param id the proposal's id
+ * @param leader the current leader, if the reason is {@link Reason#NOT_LEADER} and the sender knows it
  */
 public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, Reason reason, Optional<NodeId> leader)
         implements NodeMessage {
 
-    /** Why; all but {@link #UNKNOWN} mean that the proposal is in no log and never will be. The code stands on the wire. */
+    /**
+     * The reason and its wire code. All but {@link #UNKNOWN} mean that the proposal was not and will not be appended.
+     */
     public enum Reason {
-        /** It may have been appended, and what becomes of it the sender will not learn. */
+        /** The proposal may have been appended, and the sender will not learn its outcome. */
         UNKNOWN(0),
-        /** The sender does not lead the term in which the proposal was passed on. */
+        /** The sender is not the leader of the term in which the proposal was forwarded. */
         NOT_LEADER(1),
-        /** More waits at the sender than it may hold. */
+        /** The sender has too many pending requests. */
         OVERLOADED(2),
-        /** The leadership is being handed over. */
+        /** A leadership transfer is in progress. */
         TRANSFER_IN_PROGRESS(3),
         /** The command is longer than the sender allows. */
         TOO_LARGE(4),

@@ -6,13 +6,12 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A follower passes on what its user wants to be committed. It does so once and never again, because it might be committed
- * twice.
+ * A proposal that a follower forwards to the leader. It is never resent, because it could then be committed twice.
  *
- * @param term the one that the receiver leads, as far as the follower knows: in no other may it be appended
- * @param id what the follower calls it
- * @param kind a command, or one of a session
- * @param command its bytes; must not be changed
+ * @param term the leader's term as the follower knows it; the proposal may be appended in no other
+ * @param id identifies the proposal in the reply
+ * @param kind {@link EntryKind#COMMAND} or {@link EntryKind#SESSION}
+ * @param command the payload; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record ForwardedProposal(long term, NodeId from, NodeId to, ForwardId id, EntryKind kind, byte[] command)

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The answer to a {@link ForwardedProposal} that is committed, and applied by the server that appended it.
+ * The reply to a {@link ForwardedProposal} that the sender has committed and applied.
  *
- * @param id what the follower called it
- * @param entry where it stands in the log
- * @param result what the state machine answered; must not be changed
+ * @param id the proposal's id
+ * @param entry the proposal's position in the log
+ * @param result the state machine's result; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record ForwardedResult(long term, NodeId from, NodeId to, ForwardId id, LogPosition entry, byte[] result)

@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A node tells the leader its hashes on the way to a checkpoint.
+ * The reply to a {@link HashQuestion}: the sender's hashes of the entries leading up to a checkpoint.
  *
- * @param life names the state that they are of: see {@link HashReport}
- * @param span the hashes, encoded; must not be changed
+ * @param life the incarnation of the sender's state; see {@link HashReport}
+ * @param span the encoded hashes; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record HashAnswer(long term, NodeId from, NodeId to, long life, byte[] span) implements NodeMessage {

@@ -3,7 +3,7 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * A leader that has found a difference asks for the hashes on the way to a checkpoint, to see where it began.
+ * Requests the hashes leading up to a checkpoint, so that the leader can find where a divergence began.
  *
  * @param index the checkpoint
  */

@@ -3,12 +3,11 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * A node tells the leader what it has computed up to a checkpoint: if all state machines are deterministic, all nodes say the
- * same.
+ * Reports a node's hash at a checkpoint to the leader. Deterministic state machines all report the same hash.
  *
  * @param index the checkpoint
- * @param hash the rolling hash of all entries up to there, and of their results
- * @param life names the state that says so: another one after each start, and whenever it was replaced
+ * @param hash the rolling hash of all entries up to it, and of their results
+ * @param life the incarnation of the sender's state; it changes with each restart and whenever the state is replaced
  */
 public record HashReport(long term, NodeId from, NodeId to, long index, long hash, long life) implements NodeMessage {
 

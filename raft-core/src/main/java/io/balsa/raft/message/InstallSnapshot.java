@@ -4,17 +4,16 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.SnapshotInfo;
 
 /**
- * A piece of the leader's snapshot for a follower that needs what the leader's log no longer has (figure 5.3). Each piece
- * has the whole description, so that a piece that comes first, or after a restart, is understood.
+ * A chunk of the leader's snapshot, for a follower that needs compacted entries (figure 5.3). Every chunk carries the
+ * snapshot's metadata, so that the follower can handle it in any order or after a restart.
  *
- * @param snapshot what it is a piece of
- * @param offset where in the snapshot it begins
- * @param data empty only if the snapshot is, or to ask how much the follower has
+ * @param offset the chunk's byte offset in the snapshot
+ * @param data empty only if the snapshot is empty, or to ask how much the follower has
  */
 public record InstallSnapshot(long term, NodeId from, NodeId to, SnapshotInfo snapshot, long offset, SnapshotBytes data)
         implements Message {
 
-    /** The most bytes that a piece may have. */
+    /** The maximum size of a chunk. */
     public static final int MAX_DATA_BYTES = 4 << 20;
 
     public InstallSnapshot {

@@ -4,16 +4,16 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.LogPosition;
 
 /**
- * How much of a snapshot the follower has, so what it needs next. Promises nothing: once it has all of it, on its disk and
- * installed, it says so by {@link AppendEntriesAccepted}.
+ * Reports how much of a snapshot the follower has, which selects the next chunk. It promises no durability: a complete
+ * and installed snapshot is acknowledged with {@link AppendEntriesAccepted}.
  *
- * @param snapshot what the snapshot's last entry is, or {@link #STALE_TERM}
- * @param received how many of its bytes, from the first on
+ * @param snapshot the position of the snapshot's last entry, or {@link #STALE_TERM}
+ * @param received the length of the prefix received so far
  */
 public record InstallSnapshotReply(long term, NodeId from, NodeId to, LogPosition snapshot, long received)
         implements Message {
 
-    /** In place of a snapshot, none of which is spoken of: the request was of an earlier term. */
+    /** The snapshot position of a reply that rejects the request's term. */
     public static final LogPosition STALE_TERM = LogPosition.ZERO;
 
     @Override

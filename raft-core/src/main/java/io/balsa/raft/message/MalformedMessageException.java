@@ -1,6 +1,6 @@
 package io.balsa.raft.message;
 
-/** Bytes that are no message: they were damaged, made by somebody else, or by a later version. */
+/** Thrown for bytes that are not a valid message: they are corrupt, foreign, or from a later format version. */
 public final class MalformedMessageException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

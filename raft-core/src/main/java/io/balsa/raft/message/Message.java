@@ -2,7 +2,7 @@ package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
 
-/** Something that one server says to another. Every message carries the current term of its sender. */
+/** A message from one server to another. Every message carries its sender's current term. */
 public sealed interface Message
         permits AfterSync,
                 AppendEntries,
@@ -22,16 +22,16 @@ public sealed interface Message
     /** The sender's current term. */
     long term();
 
-    /** Who says it. */
+    /** The sender. */
     NodeId from();
 
-    /** To whom. */
+    /** The receiver. */
     NodeId to();
 
-    /** Calls the one method of {@code handler} that is meant for this kind of message. */
+    /** Calls the method of {@code handler} for this kind of message. */
     void dispatch(Handler handler);
 
-    /** One method for each kind: a new kind does not compile until every role has an answer to it. */
+    /** One method for each kind of message, so that a new kind does not compile until every role handles it. */
     interface Handler {
 
         /** A server asks whether it could win an election. */
@@ -52,13 +52,13 @@ public sealed interface Message
         /** A follower has the entries on its disk. */
         void onAppendEntriesAccepted(AppendEntriesAccepted reply);
 
-        /** A follower lacks what comes before the entries. */
+        /** A follower lacks the entry that precedes the new ones. */
         void onAppendEntriesRejected(AppendEntriesRejected reply);
 
-        /** A leader shows that it is there. */
+        /** A leader asserts its leadership. */
         void onHeartbeat(Heartbeat request);
 
-        /** A server shows that it follows. */
+        /** A follower acknowledges a heartbeat. */
         void onHeartbeatReply(HeartbeatReply reply);
 
         /** A follower asks for a read index. */
@@ -67,13 +67,13 @@ public sealed interface Message
         /** The answer to {@link #onReadRequest}. */
         void onReadReply(ReadReply reply);
 
-        /** A leader sends a piece of its snapshot. */
+        /** A leader sends a chunk of its snapshot. */
         void onInstallSnapshot(InstallSnapshot request);
 
         /** The answer to {@link #onInstallSnapshot}. */
         void onInstallSnapshotReply(InstallSnapshotReply reply);
 
-        /** A leader wants the receiver to lead. */
+        /** A leader asks the receiver to start an election. */
         void onTimeoutNow(TimeoutNow request);
 
         /** A follower under repair asks where the leader's log ends. */
@@ -82,7 +82,7 @@ public sealed interface Message
         /** The answer to {@link #onRepairRequest}. */
         void onRepairReply(RepairReply reply);
 
-        /** Something that does not concern the core. */
+        /** A message for the runtime, not for the core. */
         void onNodeMessage(NodeMessage message);
     }
 }

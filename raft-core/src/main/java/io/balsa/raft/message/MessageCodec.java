@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages to bytes and back. All numbers are big-endian:
+ * Encodes and decodes messages. All numbers are big-endian:
  *
  * <pre>
  *   0  u8   version of this format, {@value #VERSION}
@@ -20,14 +20,14 @@ import java.util.List;
  *   2  u64  term
  *  10  u64  from
  *  18  u64  to
- *  26  …    what the kind adds, in the order of the record's components; a position is index and term, 16 bytes;
- *           AppendEntries ends with its runs, as many as there are bytes, each as {@link EntryRun} says;
- *           of a snapshot: its position, size (u64), checksum (u32), index of its membership (u64), length of the
- *           membership (u32), the membership as {@link Membership#encode} says; InstallSnapshot ends with the length
- *           of its data (u32) and these; {@link NodeMessageCodec} has the kinds from 64 on
+ *  26  …    the kind's fields, in the order of the record's components; a position is index and term, 16 bytes;
+ *           AppendEntries ends with its runs, up to the end of the frame, each encoded by {@link EntryRun};
+ *           a snapshot is its position, size (u64), checksum (u32), index of its membership (u64), length of the
+ *           membership (u32), the membership as encoded by {@link Membership#encode}; InstallSnapshot ends with the length
+ *           of its data (u32) and the data; {@link NodeMessageCodec} has the kinds from 64 on
  * </pre>
  *
- * <p>Has no state; may be used by any thread.
+ * <p>Stateless and thread-safe.
  */
 public final class MessageCodec {
 
@@ -37,7 +37,7 @@ public final class MessageCodec {
     /** First byte of a frame in which a history stamp, preceded by its length (u8), comes before the message. */
     public static final byte STAMPED = 'S';
 
-    /** Far beyond what elections lead to; a server that adopted a much later one could not go on from there. */
+    /** Far above any real term. A server that adopted a much higher one could overflow it. */
     private static final long MAX_TERM = 1L << 62;
 
     private static final int HEADER_BYTES = 26;
@@ -62,7 +62,7 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /** The message as bytes, in parts: the encoded entries of an AppendEntries are not copied, so followers share them. */
+    /** Encodes a message as a list of buffers. Entries are not copied, so the messages to all followers share them. */
     public static List<ByteBuffer> encode(Message message) {
         Encoder encoder = new Encoder();
         message.dispatch(encoder);
@@ -70,9 +70,9 @@ public final class MessageCodec {
     }
 
     /**
-     * The message that these bytes encode. Entries are not copied: the bytes belong to the message from now on.
+     * Decodes a message. Entries are not copied, so the message takes ownership of the bytes.
      *
-     * @throws MalformedMessageException if they encode none
+     * @throws MalformedMessageException if the bytes are not a valid message
      */
     public static Message decode(ByteBuffer bytes) {
         try {
@@ -181,7 +181,7 @@ public final class MessageCodec {
         return new InstallSnapshot(term, from, to, snapshot, offset, data);
     }
 
-    /** A membership takes effect as soon as it is appended, so it must be one. */
+    /** Validates membership entries here, because they take effect as soon as they are appended. */
     private static EntryRun checked(EntryRun run) {
         for (long index = run.firstIndex(); run.kind() == EntryKind.MEMBERSHIP && index <= run.lastIndex(); index++) {
             Membership.decode(run.copyOfPayload(index));

@@ -1,8 +1,8 @@
 package io.balsa.raft.message;
 
 /**
- * Something that a node says to another beside Raft: the consensus core never sees it, and it promises nothing about logs,
- * terms or votes. It may be lost, and come late, twice, or from an earlier life of its sender, as any message.
+ * A message outside the Raft protocol. The consensus core never sees it, and it promises nothing about logs, terms or
+ * votes. Like any message, it may be lost, delayed or duplicated, or come from an earlier incarnation of its sender.
  */
 public sealed interface NodeMessage extends Message
         permits ForwardedProposal,
@@ -18,31 +18,31 @@ public sealed interface NodeMessage extends Message
         handler.onNodeMessage(this);
     }
 
-    /** Calls the one method of {@code handler} that is meant for this kind of message. */
+    /** Calls the method of {@code handler} for this kind of message. */
     void dispatch(Handler handler);
 
     /** One method for each kind. */
     interface Handler {
 
-        /** A follower passes on what its user wants to be committed. */
+        /** A follower forwards a proposal. */
         void onForwardedProposal(ForwardedProposal request);
 
-        /** What came out of one. */
+        /** A forwarded proposal was applied. */
         void onForwardedResult(ForwardedResult answer);
 
-        /** Nothing came out of one, or nobody knows what. */
+        /** A forwarded proposal failed, or its outcome is unknown. */
         void onForwardedFailure(ForwardedFailure answer);
 
-        /** A node tells what it has computed up to a checkpoint. */
+        /** A node reports its hash at a checkpoint. */
         void onHashReport(HashReport report);
 
-        /** A leader wants to know the hashes on the way to a checkpoint. */
+        /** A leader requests the hashes leading up to a checkpoint. */
         void onHashQuestion(HashQuestion question);
 
-        /** A node tells its hashes on the way to a checkpoint. */
+        /** A node returns the hashes leading up to a checkpoint. */
         void onHashAnswer(HashAnswer answer);
 
-        /** A node's state machine is not like the others. */
+        /** A node's state machine has diverged from the majority. */
         void onStateDiverged(StateDiverged verdict);
     }
 }

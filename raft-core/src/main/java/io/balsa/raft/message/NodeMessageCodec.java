@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@link MessageCodec} says of {@link NodeMessage}s, whose kinds are numbered from {@value #FIRST_KIND} on: after the
- * header, the record's components in their order: the name of a proposal as life and number, a position as index and term,
- * a kind of entry and a reason as one byte, a server that may be missing as its id or 0, and bytes behind their length (u32).
+ * The part of {@link MessageCodec} for {@link NodeMessage}s, whose kinds start at {@value #FIRST_KIND}. The record's
+ * components follow the header in order. A proposal id is its incarnation and number, and a position its index and
+ * term. An entry kind or a reason takes one byte. An optional server is its id or 0. A byte array follows its length
+ * (u32).
  */
 final class NodeMessageCodec {
 
-    /** Below are the messages of the core. */
+    /** Lower kinds are the core's messages. */
     static final byte FIRST_KIND = 64;
 
     private static final byte FORWARDED_PROPOSAL = 64;
@@ -72,7 +73,7 @@ final class NodeMessageCodec {
         return kind;
     }
 
-    /** Memory is given for what is there only. */
+    /** Checks the length before allocating, so that a corrupt one cannot exhaust memory. */
     private static byte[] bytes(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
@@ -105,7 +106,7 @@ final class NodeMessageCodec {
             parts = List.of(out.flip(), ByteBuffer.wrap(request.command()).asReadOnlyBuffer());
         }
 
-        /** Nor is the result. */
+        /** The result is not copied. */
         @Override
         public void onForwardedResult(ForwardedResult answer) {
             ByteBuffer out = MessageCodec.header(FORWARDED_RESULT, answer, ID_BYTES + 2 * Long.BYTES + Integer.BYTES)

@@ -4,8 +4,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.LogPosition;
 
 /**
- * A server whose election timer ran out asks, before it disturbs anybody with a new term, who would vote for it in the
- * term after its current one (dissertation section 9.6).
+ * Asks whether the receiver would vote for the sender in the sender's next term, without disrupting the cluster by
+ * starting that term (dissertation section 9.6).
  *
  * @param last the sender's last entry
  */

@@ -3,10 +3,10 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * Everything that was committed before the request was made has an index of at most {@code index}.
+ * The reply to a {@link ReadRequest}.
  *
- * @param id the request's
- * @param index the read index
+ * @param id the request's id
+ * @param index the read index: no entry committed before the request has a higher one
  */
 public record ReadReply(long term, NodeId from, NodeId to, long id, long index) implements Message {
 

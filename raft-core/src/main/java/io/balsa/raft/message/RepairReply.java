@@ -5,7 +5,7 @@ import io.balsa.raft.cluster.NodeId;
 /**
  * The leader's log ended at {@code lastIndex} when the request arrived, so it had sent no later entry before then.
  *
- * @param id the request's
+ * @param id the request's id
  */
 public record RepairReply(long term, NodeId from, NodeId to, long id, long lastIndex) implements Message {
 

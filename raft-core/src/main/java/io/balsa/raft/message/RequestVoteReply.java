@@ -3,16 +3,15 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * The answer to a candidate (figure 3.1).
+ * The reply to a {@link RequestVote} (figure 3.1).
  *
- * @param granted whether the candidate has the vote
- * @param storeId the store that the sender remembers its vote with; 0 if it is not known
- * @param removedAt if the candidate is no member: where in the log the committed membership stands that lacks it; else 0
+ * @param storeId the id of the store that holds the sender's vote; 0 if unknown
+ * @param removedAt the index of the sender's committed membership if that omits the candidate; otherwise 0
  */
 public record RequestVoteReply(long term, NodeId from, NodeId to, boolean granted, long storeId, long removedAt)
         implements AfterSync {
 
-    /** The answer of a server whose store is not known. */
+    /** A reply to a member, without a store id. */
     public RequestVoteReply(long term, NodeId from, NodeId to, boolean granted) {
         this(term, from, to, granted, 0, 0);
     }

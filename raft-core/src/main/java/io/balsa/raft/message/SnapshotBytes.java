@@ -2,10 +2,10 @@ package io.balsa.raft.message;
 
 import java.nio.ByteBuffer;
 
-/** Bytes of a snapshot, which the consensus core hands on without looking at them. Immutable. */
+/** Immutable snapshot data, which is opaque to the consensus core. */
 public final class SnapshotBytes {
 
-    /** None. */
+    /** No bytes. */
     public static final SnapshotBytes NONE = new SnapshotBytes(ByteBuffer.allocate(0));
 
     private final ByteBuffer bytes;
@@ -14,17 +14,17 @@ public final class SnapshotBytes {
         this.bytes = bytes;
     }
 
-    /** These bytes, which must not be changed any more. */
+    /** Wraps the buffer's remaining bytes, which must not be modified afterwards. */
     public static SnapshotBytes of(ByteBuffer bytes) {
         return new SnapshotBytes(bytes.slice().asReadOnlyBuffer());
     }
 
-    /** How many. */
+    /** The number of bytes. */
     public int size() {
         return bytes.remaining();
     }
 
-    /** A buffer of its own on them. */
+    /** A read-only view with its own position and limit. */
     public ByteBuffer buffer() {
         return bytes.duplicate();
     }

@@ -3,15 +3,14 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * The state machine of a server is not like those of a majority. A leader says so to the server itself, which puts itself in
- * quarantine; and the server says so, in answer and to every later leader.
+ * Reports that a server's state machine differs from the majority's. The leader sends it to that server, which
+ * quarantines itself. The server sends it back in reply, and to every later leader.
  *
- * @param life names the state that differs, see {@link HashReport}: if the server has another one by now, this says nothing
- *     of it
- * @param server who differs
- * @param index the checkpoint at which it was found
- * @param firstIndex the first entry with another result is there or later
- * @param lastIndex or there or earlier
+ * @param life the incarnation of the diverged state (see {@link HashReport}); the message applies to no other
+ * @param server the diverged server
+ * @param index the checkpoint at which the divergence was found
+ * @param firstIndex a lower bound on the first entry with a different result
+ * @param lastIndex an upper bound on that entry
  */
 public record StateDiverged(
         long term, NodeId from, NodeId to, long life, NodeId server, long index, long firstIndex, long lastIndex)

@@ -4,30 +4,30 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * What a session remembers of a command that was applied and not acknowledged yet. Immutable.
+ * A session's record of a command that is applied but not yet acknowledged. Immutable.
  *
- * @param index where the entry stands that applied it
+ * @param index the index of the entry that applied the command
  * @param term the term of that entry
- * @param fingerprint of the command: tells a repetition from another command under the same number
- * @param dropped whether the result was too much to keep
- * @param result what the state machine answered; empty if that was dropped
+ * @param fingerprint distinguishes a retry from another command with the same sequence number
+ * @param dropped whether the result was discarded to stay within the limits
+ * @param result the state machine's result; empty if dropped
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+@SuppressWarnings("ArrayRecordComponent") // never compared
 record KeptResult(long index, long term, long fingerprint, boolean dropped, byte[] result) {
 
-    /** Length and CRC32C. It is there to find mistakes: a client that wants to deceive itself may. */
+    /** The command's length and CRC32C. This detects mistakes, not deliberate collisions. */
     static long fingerprintOf(ByteBuffer command) {
         CRC32C crc = new CRC32C();
         crc.update(command.duplicate());
         return (long) command.remaining() << Integer.SIZE | crc.getValue();
     }
 
-    /** The same without the result's bytes. */
+    /** A copy without the result's bytes. */
     KeptResult drop() {
         return new KeptResult(index, term, fingerprint, true, new byte[0]);
     }
 
-    /** What a repetition of the command is answered. */
+    /** The reply to a retry of the command. */
     SessionAnswer answer() {
         return dropped
                 ? new SessionAnswer.ResultDropped(index, term)

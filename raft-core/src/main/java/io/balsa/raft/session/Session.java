@@ -4,21 +4,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One client's session, as every server remembers it. */
+/** The replicated state of one client session. */
 final class Session {
 
     private final long id;
     private final long expiryEntries;
     private final long knownSince;
     private KeptResults kept;
-    private boolean shared; // what is kept, with a copy: whoever changes it takes one of his own first
+    private boolean shared; // kept is shared with a copy, and must be copied before a change
     private long lastUsed;
     private long acknowledgedUpTo;
     private long keptBytes;
     private long nextLook;
     private long firstNewSequence = Long.MAX_VALUE; // the lowest one kept since takeChanges
 
-    /** A session that has kept nothing. */
+    /** Creates a session without results. */
     Session(long id, long expiryEntries, long lastUsed, long acknowledgedUpTo) {
         this.id = id;
         this.expiryEntries = expiryEntries;
@@ -39,7 +39,7 @@ final class Session {
         this.keptBytes = other.keptBytes;
     }
 
-    /** This session as it is now, for any thread; what it keeps is copied when the session keeps something else. */
+    /** A copy that any thread may read. The results are shared, and copied on write. */
     Session copy() {
         shared = true;
         return new Session(this);
@@ -65,7 +65,7 @@ final class Session {
         return knownSince;
     }
 
-    /** Index of the last entry that named the session. */
+    /** The index of the last entry that used the session. */
     long lastUsed() {
         return lastUsed;
     }
@@ -74,27 +74,27 @@ final class Session {
         lastUsed = index;
     }
 
-    /** The last index at which an entry may still name it. */
+    /** The last index at which the session can still be used. */
     long deadline() {
         return lastUsed > Long.MAX_VALUE - expiryEntries ? Long.MAX_VALUE : lastUsed + expiryEntries;
     }
 
-    /** The table looks at it again once its present deadline has passed. */
+    /** Schedules the next expiry check for the current deadline. */
     void lookAtDeadline() {
         nextLook = deadline();
     }
 
-    /** What the deadline was when the table looked at it last. */
+    /** The index for which the next expiry check is scheduled. */
     long nextLook() {
         return nextLook;
     }
 
-    /** Up to which number the client knows what became of its commands. */
+    /** The highest sequence number up to which the client has acknowledged its results. */
     long acknowledgedUpTo() {
         return acknowledgedUpTo;
     }
 
-    /** Forgets what the client will not ask for again. It may say so late, after it has acknowledged more. */
+    /** Discards the results up to this sequence number. A stale acknowledgement changes nothing. */
     void acknowledge(long upTo) {
         if (upTo <= acknowledgedUpTo) {
             return;
@@ -121,7 +121,7 @@ final class Session {
         keptBytes = 0;
     }
 
-    /** What came out of the command with this number, unless it was not applied or was acknowledged. */
+    /** The result for this sequence number; null if the command is unapplied or already acknowledged. */
     @Nullable
     KeptResult kept(long sequence) {
         return kept.find(sequence);
@@ -154,17 +154,17 @@ final class Session {
         changes.kept.forEach(entry -> keep(entry.getKey(), entry.getValue()));
     }
 
-    /** How many results it keeps, those that were dropped included. */
+    /** The number of results, including dropped ones. */
     int keptCount() {
         return kept.size();
     }
 
-    /** Bytes of the results it keeps. */
+    /** The total size of the results. */
     long keptBytes() {
         return keptBytes;
     }
 
-    /** All that it keeps, by number, ascending. */
+    /** The results, by ascending sequence number. */
     List<Map.Entry<Long, KeptResult>> kept() {
         return kept;
     }

@@ -3,8 +3,8 @@ package io.balsa.raft.session;
 import java.nio.ByteBuffer;
 
 /**
- * What applying an entry of kind SESSION answers whoever proposed it: the result of the entry, as the result of a command
- * is what the state machine answers. The same on every server. All numbers are big-endian:
+ * The result of applying a SESSION entry, which is returned to its proposer. It is the same on every server. All
+ * numbers are big-endian:
  *
  * <pre>
  *   0  u8   version of this format, {@value #VERSION}
@@ -21,7 +21,7 @@ public sealed interface SessionAnswer {
     /** Version of the format. */
     int VERSION = 1;
 
-    /** The answer as bytes. */
+    /** Encodes the reply. */
     byte[] encode();
 
     /**
@@ -39,7 +39,7 @@ public sealed interface SessionAnswer {
         }
     }
 
-    /** The session lives on. */
+    /** The session was renewed. */
     record KeptAlive() implements SessionAnswer {
 
         static final byte KIND = 2;
@@ -64,10 +64,10 @@ public sealed interface SessionAnswer {
     /**
      * The command was applied, by this entry or by an earlier one.
      *
-     * @param index where the entry stands that applied it
+     * @param index the index of the entry that applied it
      * @param term the term of that entry
-     * @param repeated whether that was an earlier entry, so that this one did not run the command
-     * @param result what the state machine answered then; not to be changed
+     * @param repeated whether this entry was a retry, and so did not run the command
+     * @param result the state machine's result; must not be modified
      */
     @SuppressWarnings("ArrayRecordComponent") // answers are compared as bytes, if at all
     record Executed(long index, long term, boolean repeated, byte[] result) implements SessionAnswer {
@@ -86,10 +86,10 @@ public sealed interface SessionAnswer {
     }
 
     /**
-     * The command was applied by an earlier entry, but its result was not kept: the session, or all of them together, had
-     * too many bytes of results that were not acknowledged.
+     * An earlier entry applied the command, but its result was discarded because unacknowledged results exceeded the
+     * session's or the table's byte limit.
      *
-     * @param index where the entry stands that applied it
+     * @param index the index of the entry that applied it
      * @param term the term of that entry
      */
     record ResultDropped(long index, long term) implements SessionAnswer {
@@ -102,11 +102,7 @@ public sealed interface SessionAnswer {
         }
     }
 
-    /**
-     * The entry changed nothing.
-     *
-     * @param reason why
-     */
+    /** The request was refused. */
     record Refused(SessionRefusal reason) implements SessionAnswer {
 
         static final byte KIND = 7;
@@ -118,9 +114,9 @@ public sealed interface SessionAnswer {
     }
 
     /**
-     * The answer that {@link #encode} made these bytes of.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException if the bytes are none, or of a version that this release does not know
+     * @throws IllegalArgumentException if the bytes are malformed or have an unknown version
      */
     static SessionAnswer decode(byte[] bytes) {
         if (bytes.length < 2 || bytes[0] != VERSION) {

@@ -1,17 +1,16 @@
 package io.balsa.raft.session;
 
 /**
- * How much a table of sessions remembers. The limits decide which commands run, so they must be the same on every server
- * and at any time: another {@link #STANDARD} needs another version of the formats.
+ * The limits of a session table. They decide which commands run, so they must be the same on every server at all times:
+ * changing {@link #STANDARD} requires a new format version.
  *
- * @param maxSessions how many sessions there are; one more takes the place of the least recently used
- * @param maxUnacknowledged how far a client's numbers may run ahead of what it has acknowledged; beyond, its commands are
- *     refused
- * @param maxUnacknowledgedInAll how many results all sessions together may keep; beyond, commands are refused,
- *     unless the table {@linkplain SessionScope#reclaimsResults reclaims results}
- * @param maxResultBytes how many bytes of results a session keeps; of a result beyond only that there was one
- * @param maxResultBytesInAll how many bytes of results all sessions together keep; likewise, unless the table
- *     reclaims results
+ * @param maxSessions the number of sessions; opening another evicts the least recently used
+ * @param maxUnacknowledged how far a client's sequence numbers may run ahead of its acknowledgements before its
+ *     commands are refused
+ * @param maxUnacknowledgedInAll the number of results in all sessions; further commands are refused, unless the table
+ *     {@linkplain SessionScope#reclaimsResults reclaims results}
+ * @param maxResultBytes the result bytes per session; further results are recorded without their bytes
+ * @param maxResultBytesInAll the result bytes in all sessions, with the same effect unless the table reclaims results
  */
 public record SessionLimits(
         int maxSessions,
@@ -21,8 +20,8 @@ public record SessionLimits(
         int maxResultBytesInAll) {
 
     /**
-     * The limits of every server. At worst, a table takes about 20 MiB: 8 of results, and what it costs to keep 65536 of
-     * them apart. No part of a server's memory budget, which others need not share.
+     * The limits that every server uses. A full table takes about 20 MiB: 8 MiB of results, and the overhead of 65536
+     * records. It is outside the memory budget, which may differ between servers.
      */
     public static final SessionLimits STANDARD = new SessionLimits(4096, 1024, 1 << 16, 1 << 20, 1 << 23);
 

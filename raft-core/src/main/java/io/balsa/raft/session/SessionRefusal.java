@@ -1,19 +1,19 @@
 package io.balsa.raft.session;
 
-/** Why an entry of a session changed nothing. The code is what stands in an answer and never changes. */
+/** Why a session request was refused. The codes are part of the encoded reply and never change. */
 public enum SessionRefusal {
-    /** There is no such session: it has expired, gave way to another, was closed, or never was. */
+    /** The session has expired, was evicted or closed, or never existed. */
     SESSION_EXPIRED(1),
     /**
      * The client has acknowledged this number, or the table has reclaimed the session's results up to it. Its outcome is
      * forgotten, and no command runs under it any more.
      */
     ALREADY_ACKNOWLEDGED(2),
-    /** Another command was applied under this number: two clients use one session, or one forgot where it was. */
+    /** Another command was applied with this sequence number: two clients share a session, or one lost its counter. */
     SEQUENCE_REUSED(3),
-    /** Too many results wait to be acknowledged. The number may be used again, later. */
+    /** Too many results are unacknowledged. The command may be retried later with the same sequence number. */
     TOO_MANY_UNACKNOWLEDGED(4),
-    /** The payload is no request. */
+    /** The payload is not a valid request. */
     MALFORMED(5);
 
     private final int code;
@@ -22,15 +22,14 @@ public enum SessionRefusal {
         this.code = code;
     }
 
-    /** The number that stands for this reason. */
     int code() {
         return code;
     }
 
     /**
-     * The reason with this number.
+     * The reason with this code.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the code is unknown
      */
     static SessionRefusal ofCode(int code) {
         return switch (code) {

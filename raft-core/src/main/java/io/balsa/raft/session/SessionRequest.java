@@ -3,7 +3,7 @@ package io.balsa.raft.session;
 import java.nio.ByteBuffer;
 
 /**
- * What a client says in the log: the payload of an entry of kind SESSION. All numbers are big-endian:
+ * A client's request, as the payload of a SESSION entry. All numbers are big-endian:
  *
  * <pre>
  *   0  u8   version of this format, {@value #VERSION}
@@ -15,29 +15,29 @@ import java.nio.ByteBuffer;
  *  command:     2  u64  session     10  u64  sequence     18  u64  acknowledgedUpTo     26  …  the command
  * </pre>
  *
- * <p>Immutable, as long as nobody changes the bytes of a command.
+ * <p>Immutable, provided that a command's bytes are not modified.
  */
 public sealed interface SessionRequest {
 
     /** Version of the format. */
     int VERSION = 1;
 
-    /** Bytes of a command's request before the command. */
+    /** The offset of the command within an encoded {@link Command}. */
     int COMMAND_AT = 26;
 
-    /** The most entries that a session may ask to outlive unused; far beyond any use, and no sum with it overflows. */
+    /** The highest allowed expiry, in entries. It exceeds any practical need, and cannot overflow an index. */
     long MAX_EXPIRY_ENTRIES = 1L << 40;
 
     /** The request as the payload of an entry. */
     byte[] encode();
 
-    /** Calls the one method of {@code handler} that is meant for this kind of request. */
+    /** Calls the method of {@code handler} for this kind of request. */
     <R> R dispatch(Handler<R> handler);
 
     /**
      * One method for each kind of request.
      *
-     * @param <R> what is made of it
+     * @param <R> the handler's result type
      */
     interface Handler<R> {
         R onOpen(Open request);
@@ -52,7 +52,7 @@ public sealed interface SessionRequest {
     /**
      * Opens a session, whose id derives from the index of this entry.
      *
-     * @param expiryEntries the session ends when it was not used while more than this many entries were appended
+     * @param expiryEntries the session expires after more than this many entries without use
      */
     record Open(long expiryEntries) implements SessionRequest {
 
@@ -77,10 +77,10 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * Uses a session, so that it does not expire.
+     * Renews a session, so that it does not expire.
      *
-     * @param session its id
-     * @param acknowledgedUpTo the client knows what became of its commands up to this number, and does not ask again
+     * @param session the session id
+     * @param acknowledgedUpTo the client will not retry commands up to this sequence number
      */
     record KeepAlive(long session, long acknowledgedUpTo) implements SessionRequest {
 
@@ -132,11 +132,10 @@ public sealed interface SessionRequest {
     /**
      * A command for the state machine.
      *
-     * @param session id of the session
-     * @param sequence the number of the command in the session, 1 or more
-     * @param acknowledgedUpTo the client knows what became of its commands up to this number, and does not ask again; less
-     *     than {@code sequence}, since it asks for that
-     * @param command from position to limit; the buffer's own position and limit are never changed
+     * @param session the session id
+     * @param sequence the command's sequence number in the session, from 1
+     * @param acknowledgedUpTo the client will not retry commands up to this sequence number; less than {@code sequence}
+     * @param command the bytes from position to limit; the buffer's position and limit are never changed
      */
     record Command(long session, long sequence, long acknowledgedUpTo, ByteBuffer command) implements SessionRequest {
 
@@ -168,10 +167,10 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * The request in a payload, from the buffer's position to its limit. The buffer is not changed, and shared with the
-     * command in it.
+     * Decodes the bytes from the buffer's position to its limit. The buffer is not modified, and a decoded command
+     * shares its contents.
      *
-     * @throws IllegalArgumentException if it is none, or is of a version that this release does not know
+     * @throws IllegalArgumentException if the bytes are malformed or have an unknown version
      */
     static SessionRequest decode(ByteBuffer payload) {
         ByteBuffer in = payload.slice();

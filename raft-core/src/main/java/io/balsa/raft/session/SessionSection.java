@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A table of sessions as it was at some index: what a snapshot says about them. All numbers are big-endian:
+ * A point-in-time copy of a session table, as stored in a snapshot. All numbers are big-endian:
  *
  * <pre>
  *   u8   version of this format: {@value #VERSION}, or {@value #BOUND_VERSION} if an id is bound to a history and so is no log index
@@ -35,13 +35,13 @@ public final class SessionSection {
     private static final int SESSION_BYTES = 4 * Long.BYTES + Integer.BYTES;
     private static final int RESULT_BYTES = 4 * Long.BYTES + Integer.BYTES;
 
-    private final List<Session> sessions; // of nobody else
+    private final List<Session> sessions; // private copies
 
     SessionSection(List<Session> sessions) {
         this.sessions = sessions;
     }
 
-    /** How many bytes {@link #writeTo} writes: within the limits of every server, far fewer than an int can count. */
+    /** The number of bytes that {@link #writeTo} writes. The standard limits keep it well within an int. */
     public int sizeBytes() {
         long bytes = HEAD_BYTES;
         for (Session session : sessions) {
@@ -54,7 +54,7 @@ public final class SessionSection {
         return HEAD_BYTES + (long) SESSION_BYTES * sessionCount + (long) RESULT_BYTES * keptCount + keptBytes;
     }
 
-    /** Writes it; the same bytes for the same state, on every server. */
+    /** Writes the section. The same state gives the same bytes on every server. */
     public void writeTo(DataOutput out) throws IOException {
         out.writeByte(versionOf(sessions));
         out.writeInt(sessions.size());
@@ -83,7 +83,7 @@ public final class SessionSection {
         out.write(kept.result());
     }
 
-    /** Reads sessions that keep within these limits, by ascending id. */
+    /** Reads the sessions in ascending id order, and checks them against the limits. */
     static List<Session> readFrom(DataInput in, SessionLimits limits) throws IOException {
         int version = in.readUnsignedByte();
         check(version == VERSION || version == BOUND_VERSION, "unknown session format version " + version);
@@ -109,7 +109,7 @@ public final class SessionSection {
         long expiryEntries = in.readLong();
         long lastUsed = in.readLong();
         long acknowledgedUpTo = in.readLong();
-        long opened = SessionScope.isBound(id) ? 1 : id; // or later
+        long opened = SessionScope.isBound(id) ? 1 : id; // a lower bound on the index that opened it
         check(
                 id >= 1
                         && lastUsed >= opened
@@ -156,7 +156,7 @@ public final class SessionSection {
         }
     }
 
-    /** What all sessions together may still keep: asked before memory is taken. */
+    /** Tracks the limits that all sessions share, which are checked before memory is allocated. */
     private static final class Room {
 
         private final SessionLimits limits;

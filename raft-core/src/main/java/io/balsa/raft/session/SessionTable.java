@@ -18,36 +18,36 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The sessions of all clients, a part of the replicated state (section 6.3): "a session tracks the latest serial number
- * processed for the client, along with the associated response", here of every command that is not acknowledged yet, so
- * that a client may have many under way. They may arrive in any order.
+ * All client sessions, as part of the replicated state (section 6.3): "a session tracks the latest serial number
+ * processed for the client, along with the associated response". This table keeps the response of every unacknowledged
+ * command, so a client may have many commands in flight, in any order.
  *
- * <p>What it does with an entry depends on nothing but the entries before it: a server that applied them all and one that
- * was restored from a snapshot answer the same. So time is counted in entries: a session expires when it was not named in
- * more than {@code expiryEntries} of them. That is looked at when an entry of a session is applied, before anything else,
- * and costs O(log n), amortised: a session that was used meanwhile is looked at again only at its new deadline.
+ * <p>The table depends only on the log, so a server restored from a snapshot replies like one that applied every entry.
+ * Time is therefore measured in entries: a session expires after more than {@code expiryEntries} without use. Expiry is
+ * checked first whenever a SESSION entry is applied. That costs amortized O(log n), because using a session does not
+ * reschedule its check.
  *
- * <p>A client that dies never acknowledges its results. From library level 3, a command that finds a shared limit reached
- * therefore takes the space of the least recently used sessions. Those sessions stay open (ADR 80).
+ * <p>A client that dies never acknowledges its results. From library level 3, a command that finds a shared limit
+ * reached therefore takes the space of the least recently used sessions. Those sessions stay open (ADR 80).
  *
- * <p>For one thread. What is {@linkplain #capture captured} is for any.
+ * <p>Not thread-safe, but any thread may use the result of {@link #capture}.
  */
 public final class SessionTable {
 
-    /** Runs a command that was not run before. */
+    /** Runs a command that is not a retry. */
     @FunctionalInterface
     public interface Execution {
 
         /**
-         * Hands it to the state machine.
+         * Applies the command to the state machine.
          *
-         * @param command from position to limit, within the payload of its entry; valid during the call
-         * @return what the state machine answers; not to be changed, for it is kept
+         * @param command the bytes from position to limit; valid only during the call
+         * @return the state machine's result, which the table keeps and which must not be modified
          */
         byte[] execute(ByteBuffer command);
     }
 
-    /** When to look at a session again: not after its deadline, but perhaps long before it. */
+    /** A scheduled expiry check. It is never later than the session's deadline, but may be much earlier. */
     private record Look(long deadline, long session) implements Comparable<Look> {
         @Override
         public int compareTo(Look other) {
@@ -68,26 +68,26 @@ public final class SessionTable {
     private long expired;
     private long evicted;
 
-    /** No sessions, within the limits of every server. */
+    /** Creates an empty table with the standard limits. */
     public SessionTable() {
         this(SessionLimits.STANDARD);
     }
 
-    /** No sessions, within limits of their own: for tests. */
+    /** Creates an empty table with other limits, for tests. */
     public SessionTable(SessionLimits limits) {
         this.limits = Objects.requireNonNull(limits, "limits");
     }
 
     /**
-     * The table that was {@linkplain #capture captured} and written, within the limits of every server.
+     * Reads a {@linkplain #capture captured} table with the standard limits.
      *
-     * @throws IOException if it cannot be read, is of an unknown version, or contradicts itself
+     * @throws IOException if it is unreadable or inconsistent, or has an unknown version
      */
     public static SessionTable readFrom(DataInput in) throws IOException {
         return readFrom(in, SessionLimits.STANDARD);
     }
 
-    /** The same, within the limits that it was written in. */
+    /** Reads a captured table that was written under these limits. */
     public static SessionTable readFrom(DataInput in, SessionLimits limits) throws IOException {
         SessionTable table = new SessionTable(limits);
         for (Session session : SessionSection.readFrom(in, limits)) {
@@ -107,15 +107,15 @@ public final class SessionTable {
     }
 
     /**
-     * Applies the entry of kind SESSION at {@code index}.
+     * Applies the SESSION entry at {@code index}.
      *
-     * @param index greater than that of every entry that was applied before
-     * @param term the term of the entry
-     * @param payload what the entry says; not changed
-     * @param execution runs a command that was not run before; what it throws is handed on, and then the table must not be
-     *     used any more
-     * @return what the entry's proposer is answered
-     * @throws IllegalStateException if the payload cannot be decoded: other nodes may understand it, so it must not be skipped
+     * @param index greater than that of every entry applied before
+     * @param term the entry's term
+     * @param payload the entry's payload; not modified
+     * @param execution runs a new command. Its exceptions propagate, and the table must not be used afterwards
+     * @return the reply for the entry's proposer
+     * @throws IllegalStateException if the payload cannot be decoded: other nodes may understand it, so it must not be
+     *     skipped
      */
     public SessionAnswer apply(SessionScope scope, long index, long term, ByteBuffer payload, Execution execution) {
         if (!byLastUse.isEmpty() && index <= lastUse()) {
@@ -135,7 +135,7 @@ public final class SessionTable {
         return request.dispatch(new Application(scope, index, term, execution));
     }
 
-    /** What an entry does to the table, by kind. */
+    /** Applies one request to the table. */
     private final class Application implements SessionRequest.Handler<SessionAnswer> {
 
         private final SessionScope scope;
@@ -326,8 +326,9 @@ public final class SessionTable {
     }
 
     /**
-     * The table as it is now, to be written by another thread while more is applied. Costs a small object for each session,
-     * all in all less than a millisecond for as many as there may be, and later, for each that goes on, a copy of references to the results it keeps.
+     * Copies the table, so that another thread can write it while more entries are applied. That allocates a small
+     * object per session, and takes under a millisecond for a full table. Each session copies its result references on
+     * its next change.
      */
     public SessionSection capture() {
         List<Session> copies = new ArrayList<>(sessions.size());
@@ -406,12 +407,12 @@ public final class SessionTable {
         return SessionSection.sizeBytes(sessions.size(), keptCount, keptBytes);
     }
 
-    /** How many sessions there are. Those that are overdue count until an entry of a session is applied. */
+    /** The number of sessions. Overdue ones count until the next SESSION entry is applied. */
     public int size() {
         return sessions.size();
     }
 
-    /** How many results are kept, those that were dropped included. */
+    /** The number of results, including dropped ones. */
     public int keptCount() {
         return keptCount;
     }
@@ -421,17 +422,17 @@ public final class SessionTable {
         return keptCount > limits.maxUnacknowledgedInAll() - limits.maxUnacknowledged();
     }
 
-    /** Bytes of the results that are kept. */
+    /** The total size of the results. */
     public long keptBytes() {
         return keptBytes;
     }
 
-    /** How many sessions have expired since this server started: a statistic, no part of the state. */
+    /** The number of sessions expired since this server started. Not replicated. */
     public long expired() {
         return expired;
     }
 
-    /** How many sessions have given way to others since this server started: a statistic, no part of the state. */
+    /** The number of sessions evicted since this server started. Not replicated. */
     public long evicted() {
         return evicted;
     }
