@@ -345,6 +345,9 @@ public final class AdminCommands {
 
         final int export(URI server, Path file) {
             SnapshotInfo info = client().backup(server, file, policy(), progress.start(spec)::read);
+            if (local) {
+                warnOfEntriesBeyond(server, info);
+            }
             Map<String, @Nullable Object> json = AdminJson.snapshot(info);
             json.put("server", server.toString());
             print(
@@ -352,6 +355,16 @@ public final class AdminCommands {
                     describe(info.index(), info.sizeBytes()) + ", in " + file
                             + (this instanceof Backup ? ", from " + server : ""));
             return ExitCode.OK;
+        }
+
+        private void warnOfEntriesBeyond(URI server, SnapshotInfo info) {
+            JsonNode status = options.client().status(server);
+            long lastIndex = status.path("lastIndex").asLong(0);
+            if (!status.path("leaderId").isNumber() && lastIndex > info.index()) {
+                spec.commandLine()
+                        .getErr()
+                        .println(spec.root().name() + ": " + ClusterBackup.leftOut(lastIndex, info.index()));
+            }
         }
 
         static String describe(long index, long bytes) {

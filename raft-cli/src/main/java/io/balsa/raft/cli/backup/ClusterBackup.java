@@ -13,6 +13,7 @@ import io.balsa.raft.cli.scan.GroupScan;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
+import io.balsa.raft.storage.SnapshotInfo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -39,6 +40,7 @@ public final class ClusterBackup {
     private final Set<Long> unresponsive = new HashSet<>();
     private int kept;
     private int recognized;
+    private int shortened;
 
     public ClusterBackup(GroupScan scan, AdminClient admin, Path directory, ReadPolicy policy, Output output) {
         this.scan = scan;
@@ -57,6 +59,9 @@ public final class ClusterBackup {
                 Origin origin = begin();
                 Coverage coverage = scan.untilComplete(this::download, output.progress("backing up"));
                 coverage.warnings().forEach(output::warn);
+                if (shortened > 1) {
+                    output.warn("the files of " + Output.groups(shortened) + " end before their servers' logs");
+                }
                 complete = coverage.isComplete();
                 if (complete) {
                     finish(origin, coverage);
@@ -159,7 +164,14 @@ public final class ClusterBackup {
         List<String> errors = new ArrayList<>();
         for (Replica source : sources) {
             try {
-                admin.group(group.id()).backup(group.server(source), file, policy, (bytes, total) -> {});
+                SnapshotInfo info =
+                        admin.group(group.id()).backup(group.server(source), file, policy, (bytes, total) -> {});
+                if (policy == ReadPolicy.LOCAL
+                        && source.leaderId().isEmpty()
+                        && source.lastIndex() > info.index()
+                        && shortened++ == 0) {
+                    output.warn("group " + group.id() + ": " + leftOut(source.lastIndex(), info.index()));
+                }
                 return true;
             } catch (HttpCallException e) {
                 onFailedDownload(source, e);
@@ -167,6 +179,12 @@ public final class ClusterBackup {
             }
         }
         throw new GroupFailure(String.join("; ", errors));
+    }
+
+    /** A server without a leader does not know what is committed. After a restart, that is everything beyond its snapshot. */
+    public static String leftOut(long lastIndex, long exportedIndex) {
+        return "the server's log has " + (lastIndex - exportedIndex) + " entries beyond this backup, which may have"
+                + " been acknowledged; force-membership on its directory keeps them";
     }
 
     /** A hung host costs a timeout, so later groups try it last. */

@@ -96,6 +96,7 @@ public final class Doctor {
             return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
         }
         return wrongCluster()
+                .or(groups::split)
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
                 .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
                 .or(groups::lostQuorum)
@@ -197,7 +198,10 @@ public final class Doctor {
     }
 
     private String unasked() {
-        return wereAllAsked() ? "" : ", but not all of the voters " + voters + " were asked: name them in --cluster";
+        return wereAllAsked()
+                ? ""
+                : ", but not all of the voters " + voters
+                        + " were asked: name them in --cluster, or replace those that are gone";
     }
 
     /** A firewall looks the same, but a link that has worked before rules a mistyped address out. */

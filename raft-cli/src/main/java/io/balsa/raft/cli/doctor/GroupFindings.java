@@ -30,6 +30,10 @@ final class GroupFindings {
         return found.stream().findFirst().map(sentence -> new Diagnosis(finding, sentence + more));
     }
 
+    Optional<Diagnosis> split() {
+        return first(Finding.FOREIGN_HISTORY, GroupView::split);
+    }
+
     Optional<Diagnosis> lostQuorum() {
         return first(Finding.NO_QUORUM, group -> group.lostQuorum(answering));
     }
@@ -84,10 +88,16 @@ final class GroupFindings {
     Optional<Diagnosis> outsider() {
         return first(
                 Finding.UNHEALTHY,
-                group -> group.outsiders().stream().findFirst().map(this::describeOutsider));
+                group -> group.outsiders().stream().findFirst().map(replica -> describeOutsider(group, replica)));
     }
 
-    private String describeOutsider(Replica replica) {
+    private String describeOutsider(GroupView group, Replica replica) {
+        if (replica.hasOtherHistoryThan(group.current())) {
+            return "server " + replica.host() + " has data of group " + group.group()
+                    + " from another bootstrap, restore"
+                    + " or forced membership than " + group.current().voters()
+                    + ": make sure that those have the data that you want before you remove it";
+        }
         if (!hosted) {
             return "server " + replica.host() + " is not a member: "
                     + (replica.hasLived() ? "it was removed, so stop it" : "'add' it, or stop it");

@@ -42,6 +42,11 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
     }
 
     @Override
+    String action() {
+        return ifNotExists ? "created or found" : super.action();
+    }
+
+    @Override
     GroupCommands.Step prepare(Hosts hosts) throws CommandFailure {
         Membership initial = Membership.ofVoters(
                 Lists.parse(members).stream().map(hosts::member).toList());
@@ -88,7 +93,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
     /** Adds the replicas that an interrupted command left out. Those of a group that has lived only join it. */
     private void complete(Hosts hosts, GroupView group, List<Member> voters, boolean hasTombstone, StartLevels levels)
             throws CommandFailure {
-        Optional<String> loss = group.lostQuorum(hosts.running().keySet());
+        Optional<String> loss = group.needsRecovery(hosts.running().keySet());
         if (loss.isPresent()) {
             throw new CommandFailure(ExitCode.FAILED, loss.get());
         }

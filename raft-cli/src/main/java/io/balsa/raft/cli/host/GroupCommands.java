@@ -76,6 +76,11 @@ public final class GroupCommands {
             this.action = action;
         }
 
+        /** How the summary begins. */
+        String action() {
+            return action;
+        }
+
         abstract Step prepare(Hosts hosts) throws CommandFailure;
 
         @Override
@@ -92,14 +97,14 @@ public final class GroupCommands {
                 } catch (HttpCallException e) {
                     if (e.status() == 0 || e.isAccessDenied()) {
                         tally.fail(group, "the command stopped here");
-                        report(action, tally);
+                        report(action(), tally);
                         throw e;
                     }
                     tally.fail(group, String.valueOf(e.getMessage()));
                 }
             }
             step.finish(tally);
-            return report(action, tally);
+            return report(action(), tally);
         }
     }
 
@@ -129,7 +134,7 @@ public final class GroupCommands {
             HostClient target = hosts.require(host);
             return group -> {
                 GroupView view = hosts.view(group);
-                Optional<String> loss = view.lostQuorum(hosts.running().keySet());
+                Optional<String> loss = view.needsRecovery(hosts.running().keySet());
                 if (loss.isPresent()) {
                     throw new CommandFailure(ExitCode.FAILED, loss.get());
                 }

@@ -51,6 +51,25 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
         return replicas.values().stream().filter(this::isOutsider).toList();
     }
 
+    /**
+     * Explains it if two groups with this id exist: another history has a leader too, or has one of this one's voters. Their terms and
+     * indexes cannot be compared, so neither side may be taken for the current one.
+     */
+    public Optional<String> split() {
+        List<Replica> others =
+                replicas.values().stream().filter(current::hasOtherHistoryThan).toList();
+        if (others.stream().noneMatch(other -> other.leaderId().isPresent() || current.hasVoter(other.host()))) {
+            return Optional.empty();
+        }
+        List<Long> own = replicas.values().stream()
+                .filter(replica -> !others.contains(replica))
+                .map(Replica::host)
+                .toList();
+        return Optional.of("group " + group() + " exists twice, with different data: on servers " + own + " and on "
+                + others.stream().map(Replica::host).toList()
+                + ". Stop its clients, and back up both sides before you stop the one that does not belong");
+    }
+
     /** The members from which a new replica on this host learns the group. */
     List<Member> seedsFor(long host) {
         return current.members().stream()
@@ -80,6 +99,11 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
                 .filter(id -> on(id).map(replica -> replica.lastIndex() == 0 || replica.cannotVote())
                         .orElse(true))
                 .toList();
+    }
+
+    /** Why no command may add replicas to this group until an operator has recovered it. */
+    Optional<String> needsRecovery(Set<Long> running) {
+        return split().or(() -> lostQuorum(running));
     }
 
     /** Explains the loss if too few voters have their data to elect a leader, even once every host runs. */

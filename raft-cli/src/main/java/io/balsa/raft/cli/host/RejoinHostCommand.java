@@ -44,7 +44,7 @@ final class RejoinHostCommand extends BulkCommand {
             SortedMap<Integer, String> lost = new TreeMap<>();
             SortedMap<Integer, String> waiting = new TreeMap<>();
             for (GroupView group : groups) {
-                group.lostQuorum(hosts.running().keySet())
+                group.needsRecovery(hosts.running().keySet())
                         .ifPresentOrElse(
                                 loss -> lost.put(group.group(), loss),
                                 () -> advance(host, group).ifPresent(reason -> waiting.put(group.group(), reason)));

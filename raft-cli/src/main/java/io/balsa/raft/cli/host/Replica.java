@@ -113,6 +113,13 @@ public record Replica(JsonNode json) {
         return Optional.of(json.path("levels")).filter(JsonNode::isObject).map(LevelText::read);
     }
 
+    /** Whether both have a history id, and these differ: the two come from different bootstraps, restores or forced memberships. */
+    public boolean hasOtherHistoryThan(Replica other) {
+        JsonNode own = json.path("historyId");
+        JsonNode others = other.json.path("historyId");
+        return own.isString() && others.isString() && !own.equals(others);
+    }
+
     /** Whether the group has committed anything. A first leader appends a second entry only after its first is committed. */
     public boolean hasLived() {
         return commitIndex() > 0 || lastIndex() > 1;

@@ -76,6 +76,7 @@ final class SpreadCommand extends BulkCommand {
                 .map(id -> NodeId.of(Numbers.parseLong(id)).value())
                 .collect(Collectors.toCollection(TreeSet::new));
         SpreadPlan plan = new SpreadPlan(hosts, added, emptied, replicas);
+        plan.requireKnownHosts();
         plan.warnings().forEach(this::warn);
         if (dryRun) {
             print(plan.json(), String.join(System.lineSeparator(), plan.lines()));
@@ -154,6 +155,7 @@ final class SpreadCommand extends BulkCommand {
     private synchronized int finish(Hosts hosts, SpreadPlan rest) throws InterruptedException {
         Tally tally = new Tally();
         tally.succeed(moved.size());
+        rest.unusedLearners().ifPresent(this::warn);
         if (rest.isDone()) {
             HostCommands.balance(hosts).errors().forEach(error -> tally.error("balancing the leaders: " + error));
         } else {
@@ -161,6 +163,6 @@ final class SpreadCommand extends BulkCommand {
                     + " deletions remain; repeat the command to resume");
             failures.forEach(tally::fail);
         }
-        return report("moved replicas of", tally);
+        return report("changed the replicas of", tally);
     }
 }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,8 +26,11 @@ final class SpreadPlan {
     private final Map<Long, String> addresses = new HashMap<>(); // of the hosts that vote, and of those added
     private final List<Placement.Move> deletions = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final Set<Long> known = new TreeSet<>(); // the members of all groups
+    private final Set<Long> unknown = new TreeSet<>();
     private final Map<Long, Integer> plannedLoads;
     private final List<Placement.Move> moves;
+    private final List<Integer> withLearners;
 
     SpreadPlan(Hosts hosts, List<Member> added, Set<Long> emptied, int minVoters) throws CommandFailure {
         Collection<GroupView> groups = hosts.groups().values();
@@ -54,11 +58,7 @@ final class SpreadPlan {
         Placement placement = place(members, targets, emptied, minVoters);
         moves = placement.moves();
         plannedLoads = placement.loads();
-        List<Integer> withLearners = placement.withUnusedLearners();
-        if (!withLearners.isEmpty()) {
-            warnings.add(withLearners.size() + " groups, such as group " + withLearners.get(0)
-                    + ", keep a learner on a host with voters; 'remove' it if an interrupted move left it");
-        }
+        withLearners = placement.withUnusedLearners();
         groups.forEach(group -> findLeftovers(group, host -> targets.contains(host) || emptied.contains(host)));
     }
 
@@ -67,6 +67,10 @@ final class SpreadPlan {
         Replica current = group.current();
         if (current.members().isEmpty()) {
             throw new CommandFailure(ExitCode.FAILED, current.problem());
+        }
+        Optional<String> split = group.split();
+        if (split.isPresent()) {
+            throw new CommandFailure(ExitCode.FAILED, split.get());
         }
         if (current.membershipIndex() < 0) {
             throw new CommandFailure(ExitCode.FAILED, "host " + current.host() + " runs an older release: upgrade it");
@@ -78,6 +82,7 @@ final class SpreadPlan {
         voters.addAll(current.recovering());
         Set<Long> learners = new TreeSet<>(current.memberIds());
         learners.removeAll(voters);
+        known.addAll(current.memberIds());
         for (Member member : current.members()) {
             if (voters.contains(member.id().value())) {
                 loads.merge(member.id().value(), 1, Integer::sum);
@@ -105,11 +110,12 @@ final class SpreadPlan {
     }
 
     private void warnOfSilence(long host) {
-        warnings.add(
-                loads.containsKey(host)
-                        ? "host " + host + " does not answer: its data stays on its disk, and groups that only it"
-                                + " has cannot be seen"
-                        : "host " + host + " does not answer and votes in no group; check the id");
+        if (known.contains(host)) {
+            warnings.add("host " + host + " does not answer: its data stays on its disk, and groups that only it has"
+                    + " cannot be seen");
+        } else {
+            unknown.add(host);
+        }
     }
 
     private static Placement place(
@@ -132,6 +138,16 @@ final class SpreadPlan {
         }
     }
 
+    /** A host to be emptied that is neither running nor a member may be mistyped, or have groups that no other host knows. */
+    void requireKnownHosts() throws CommandFailure {
+        if (!unknown.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    "hosts " + unknown + " do not answer, and no running host shares a group with them: check the ids"
+                            + " and --cluster, or leave them out of --empty if they are gone");
+        }
+    }
+
     List<Placement.Move> moves() {
         return moves;
     }
@@ -151,6 +167,13 @@ final class SpreadPlan {
 
     List<String> warnings() {
         return warnings;
+    }
+
+    Optional<String> unusedLearners() {
+        return withLearners.stream()
+                .findFirst()
+                .map(group -> withLearners.size() + " groups, such as group " + group
+                        + ", keep a learner on a host with voters; 'remove' it if an interrupted move left it");
     }
 
     List<String> summary() {

@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.remote.RaftClient;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 @DisplayName("When hosts lose their disks")
@@ -70,6 +73,40 @@ class LostDisksTest {
         cluster.stop(1);
 
         cluster.assertDataOf(GROUPS);
+    }
+
+    @Test
+    void noCommandChoosesBetweenTwoHistories() {
+        cluster.stop(1);
+        cluster.wipe(2, 3);
+        List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
+        List.of(2, 3).forEach(id -> cluster.host(id).create(0, members).join());
+        await().atMost(cluster.patience)
+                .until(() -> cluster.host(2).group(0).historyId().isPresent());
+
+        cluster.start(1);
+
+        cluster.eventually(23, "doctor", "group 0 exists twice");
+        assertThat(cluster.balsa(23, "doctor --may-stop 1")).contains("exists twice");
+        assertThat(cluster.balsa(1, "host spread")).contains("exists twice");
+        assertThat(cluster.balsa(1, "host rejoin 2")).contains("exists twice");
+    }
+
+    @Test
+    void aLocalBackupSaysThatTheSurvivorsLogHasMore(@TempDir Path directory) {
+        cluster.balsa(0, "snapshot --group 0", 1);
+        try (RaftClient client = cluster.client()) {
+            client.group(0).propose(new byte[] {'a'}).join();
+        }
+        cluster.host(1).group(0).readIndex().join();
+        cluster.stop(1, 2, 3);
+        cluster.start(1);
+        await().atMost(cluster.patience)
+                .until(() -> cluster.host(1).group(0).status().appliedIndex() > 0);
+
+        String one = cluster.balsa(0, "backup --local --group 0 " + directory.resolve("one"));
+
+        assertThat(one).contains("entries beyond this backup", "force-membership");
     }
 
     @Test

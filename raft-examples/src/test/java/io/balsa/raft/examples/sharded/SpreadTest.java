@@ -70,6 +70,7 @@ class SpreadTest {
         cluster.create(2, 1, 2, 3);
         cluster.stop(5);
 
+        assertThat(cluster.balsa(1, "host spread --empty 9")).contains("check the ids");
         assertThat(cluster.balsa(1, "host spread --empty 3")).contains("needs 3 hosts");
         assertThat(cluster.balsa(1, "host spread --add 4=" + cluster.peer(1))).contains("host 1 has the address");
         assertThat(cluster.balsa(1, "host spread --add " + cluster.members(5))).contains("host 5 does not answer");

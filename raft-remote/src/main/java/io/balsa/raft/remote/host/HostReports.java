@@ -231,6 +231,7 @@ public final class HostReports {
         json.put("commitIndex", status.commitIndex());
         json.put("appliedIndex", status.appliedIndex());
         json.put("lastIndex", status.lastIndex());
+        json.put("historyId", node.historyId().orElse(null));
         json.put("membershipIndex", status.membershipIndex());
         json.put("changing", membership.isJoint() || status.membershipIndex() > status.commitIndex());
         json.put(
