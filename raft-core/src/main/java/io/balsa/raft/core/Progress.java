@@ -5,7 +5,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's state for one follower: {@code nextIndex} and {@code matchIndex} of figure 3.1, and what may be sent to it.
+ * The leader's state for one follower: {@code nextIndex} and {@code matchIndex} of figure 3.1, and flow control.
  *
  * <pre>
  *              accepted                        accepted
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     ^  <------------------      |
  *     |   rejected, unreachable   |
  *     |                           |
- *     |  has the snapshot        | needs compacted entries
+ *     |  has the snapshot         | needs compacted entries
  *     +---------------------- SNAPSHOT <---- from either
  * </pre>
  */

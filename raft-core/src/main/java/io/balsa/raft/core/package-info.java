@@ -4,13 +4,11 @@
  *
  * <p>Every event enters as an {@link io.balsa.raft.core.Input}, and all resulting work leaves in a
  * {@link io.balsa.raft.core.Ready}. Section and figure numbers refer to Ongaro's dissertation. Each role of figure 3.3
- * is a class: {@code Follower}, {@code PreCandidate}, {@code Candidate} and {@code Leader},
- * each with its own state.
+ * is a class: {@code Follower}, {@code PreCandidate}, {@code Candidate} and {@code Leader}, each with its own state.
  *
  * <p>Start with {@code Input} and {@code Ready}; then {@code RaftCore}, the rules for all servers; then
  * {@code Follower.onAppendEntries} with figure 3.1 beside it; then {@code Campaigner}, {@code Candidate} and
- * {@code Ballot}; then
- * {@code Leader}, {@code Replicator}, {@code Progress}, {@code Commitment} and {@code ReadQueue}.
+ * {@code Ballot}; then {@code Leader}, {@code Replicator}, {@code Progress}, {@code Commitment} and {@code ReadQueue}.
  *
  * <table>
  *   <caption>The dissertation, section by section</caption>
@@ -28,8 +26,8 @@
  * </table>
  *
  * <p>Types enforce the rule of section 3.8: a message that depends on persistent state is an
- * {@link io.balsa.raft.message.AfterSync}, and waits for the disk. A server's own vote and entries also count only
- * once they are durable.
+ * {@link io.balsa.raft.message.AfterSync}, and waits for the disk. A server's own vote and entries also count only once
+ * they are durable.
  *
  * <p>Collections are iterated in a defined order, so that the same inputs give the same outputs.
  */

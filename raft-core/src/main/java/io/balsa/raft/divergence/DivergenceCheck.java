@@ -55,8 +55,7 @@ public final class DivergenceCheck {
     private final NavigableMap<Long, Reports> open = new TreeMap<>();
     private final NavigableMap<NodeId, Case> cases = new TreeMap<>();
     private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
-    private final NavigableMap<NodeId, Long> renewedAt =
-            new TreeMap<>(); // reports up to here predate a state replacement
+    private final NavigableMap<NodeId, Long> renewedAt = new TreeMap<>(); // older reports are of a replaced state
     private final SortedSet<NodeId> unknown = new TreeSet<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;

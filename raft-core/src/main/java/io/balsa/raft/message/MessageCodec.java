@@ -23,8 +23,8 @@ import java.util.List;
  *  26  …    the kind's fields, in the order of the record's components; a position is index and term, 16 bytes;
  *           AppendEntries ends with its runs, up to the end of the frame, each encoded by {@link EntryRun};
  *           a snapshot is its position, size (u64), checksum (u32), index of its membership (u64), length of the
- *           membership (u32), the membership as encoded by {@link Membership#encode}; InstallSnapshot ends with the length
- *           of its data (u32) and the data; {@link NodeMessageCodec} has the kinds from 64 on
+ *           membership (u32), the membership as encoded by {@link Membership#encode}; InstallSnapshot ends with the
+ *           length of its data (u32) and the data; {@link NodeMessageCodec} has the kinds from 64 on
  * </pre>
  *
  * <p>Stateless and thread-safe.

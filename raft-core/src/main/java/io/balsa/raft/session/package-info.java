@@ -2,9 +2,9 @@
  * Client sessions, which make a retried command take effect only once (dissertation section 6.3). Internal.
  *
  * <p>A client opens a session with a log entry, whose index yields the session's id, and numbers its commands. Every
- * server keeps a {@link io.balsa.raft.session.SessionTable}, which is part of the replicated state: it remembers the result
- * of every command that its client has not yet acknowledged, and returns it for a retry. A client
- * that does not know a command's outcome can therefore resend it to any server with the same sequence number.
+ * server keeps a {@link io.balsa.raft.session.SessionTable}, which is part of the replicated state: it remembers the
+ * result of every command that its client has not yet acknowledged, and returns it for a retry. A client that does not
+ * know a command's outcome can therefore resend it to any server with the same sequence number.
  *
  * <table>
  *   <caption>The encoded types</caption>
