@@ -2,7 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.util.Arrays;
 
-/** Bytes that grow and shrink; what was never written is zero. */
+/** A resizable byte array; unwritten bytes are zero. */
 final class Contents {
 
     private byte[] bytes = new byte[0];
@@ -39,7 +39,7 @@ final class Contents {
         size = newSize;
     }
 
-    /** Fills {@code into} with what stands from {@code position} on, as far as that goes. */
+    /** Copies the bytes from {@code position} on into {@code into}, as far as there are any. */
     void copyTo(byte[] into, int position) {
         if (position < size) {
             System.arraycopy(bytes, position, into, 0, Math.min(into.length, size - position));

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit;
 import java.util.List;
 import java.util.Map;
 
-/** Decides which unsynced changes have reached a disk when its machine crashed. */
+/** Decides which unsynced changes survive a machine crash. */
 final class CrashedWrites {
 
     private static final int SECTOR_BYTES = 512;
@@ -13,7 +13,7 @@ final class CrashedWrites {
     private final SimulatedDisk.Crash mode;
     private final Draws draws;
 
-    /** Of a disk with these names, whose free blocks were once blocks of {@code stale}. */
+    /** Takes the disk's directory entries. Its free blocks hold old contents of the {@code stale} files. */
     CrashedWrites(
             Map<String, SimulatedFile> durableNames, List<SimulatedFile> stale, SimulatedDisk.Crash mode, Draws draws) {
         this.durableNames = durableNames;
@@ -73,7 +73,7 @@ final class CrashedWrites {
         }
     }
 
-    /** The size has reached the disk and the contents have not: the file now shows what was in its new block before. */
+    /** The new size reached the disk but the data did not, so the file shows the block's previous contents. */
     private void fillNewBlock(Contents contents, int position, int length) {
         byte[] before = new byte[length];
         if (mode == SimulatedDisk.Crash.GARBAGE) {

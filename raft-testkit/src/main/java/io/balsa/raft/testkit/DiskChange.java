@@ -3,7 +3,7 @@ package io.balsa.raft.testkit;
 import java.util.Map;
 import java.util.Optional;
 
-/** A change of a {@link SimulatedDisk} that is not durable yet: of contents, or of a name. */
+/** An unsynced change to a file's contents or to a directory entry of a {@link SimulatedDisk}. */
 final class DiskChange {
 
     private static final byte[] NO_BYTES = {};
@@ -49,27 +49,27 @@ final class DiskChange {
         this.added = added;
     }
 
-    /** These bytes at this position. */
+    /** A write of these bytes at this position. */
     static DiskChange write(long number, SimulatedFile file, int position, byte[] bytes) {
         return new DiskChange(number, Kind.WRITE, file, position, bytes.length, bytes);
     }
 
-    /** Zeros from the end of the file to this size. */
+    /** An extension with zeros to this size. */
     static DiskChange grow(long number, SimulatedFile file, int size) {
         return new DiskChange(number, Kind.GROW, file, file.size(), size - file.size(), NO_BYTES);
     }
 
-    /** Nothing any more from this size on. */
+    /** A truncation to this size. */
     static DiskChange cut(long number, SimulatedFile file, int size) {
         return new DiskChange(number, Kind.CUT, file, size, 0, NO_BYTES);
     }
 
-    /** Another name, or none, or the first one. */
+    /** A creation, rename or deletion. */
     static DiskChange ofName(long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
         return new DiskChange(number, file, removed, added);
     }
 
-    /** Its place among all changes of the disk. */
+    /** Its position among all changes of the disk. */
     long number() {
         return number;
     }
@@ -78,7 +78,7 @@ final class DiskChange {
         return file;
     }
 
-    /** Whether it happens or not, and never in part. */
+    /** Whether a crash keeps either all of it or none. */
     boolean isAtomic() {
         return kind == Kind.NAME || kind == Kind.CUT;
     }
@@ -87,7 +87,7 @@ final class DiskChange {
         return kind == Kind.NAME;
     }
 
-    /** Whether bytes of a caller come with it. */
+    /** Whether it carries a caller's data. */
     boolean isWrite() {
         return kind == Kind.WRITE;
     }
@@ -100,12 +100,12 @@ final class DiskChange {
         return position;
     }
 
-    /** Size of the file when the change was made: from there on the disk gave the file new blocks. */
+    /** The file's size before the change. Bytes beyond it are in newly allocated blocks. */
     int sizeBefore() {
         return sizeBefore;
     }
 
-    /** The name that a change of names creates or, failing that, removes. */
+    /** The name that a directory change creates, or else the one that it removes. */
     String name() {
         return added.or(() -> removed).orElseThrow();
     }
@@ -115,7 +115,7 @@ final class DiskChange {
         added.ifPresent(name -> names.put(name, file));
     }
 
-    /** Carries out a change of contents: all of one that is atomic, of another one what lies between two of its bytes. */
+    /** Applies a change of contents: all of an atomic one, otherwise the given byte range. */
     void applyTo(Contents contents, int from, int to) {
         switch (kind) {
             case WRITE -> contents.put(bytes, from, to - from, position + from);

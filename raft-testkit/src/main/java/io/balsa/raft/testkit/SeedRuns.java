@@ -31,7 +31,7 @@ final class SeedRuns<M extends StateMachine> {
         this.simulation = simulation;
     }
 
-    /** What has come of them, in order. */
+    /** Runs all seeds and returns their outcomes in order. */
     List<SeedRun> all() {
         return simulation.threads() == 1 || simulation.seeds() == 1 ? oneByOne() : inParallel();
     }
@@ -88,7 +88,7 @@ final class SeedRuns<M extends StateMachine> {
         return run;
     }
 
-    /** The run of a seed, as text. */
+    /** The trace of one seed. */
     String story(long seed) {
         TextStory story = new TextStory();
         Plan plan = simulation.plan(seed);

@@ -116,12 +116,12 @@ public final class SimulatedDisk implements Disk {
      */
     public record Rot(String file, long offset) {}
 
-    /** Something to do. */
+    /** An operation on the disk. */
     interface Step {
         void run() throws IOException;
     }
 
-    /** What is still done of an operation while the power goes off. */
+    /** The part of an operation that completes while the power fails. */
     interface LastBreath {
         void breathe(double part) throws IOException;
     }
@@ -131,7 +131,7 @@ public final class SimulatedDisk implements Disk {
     private final String name;
     private final Faults faults;
     private final boolean syncs;
-    private final List<SimulatedFile> unsafe = new ArrayList<>(); // those that a crash may change
+    private final List<SimulatedFile> unsafe = new ArrayList<>(); // files that a crash may change
     private final List<DiskChange> pendingNames = new ArrayList<>(); // not durable yet, in order
     private final List<SimulatedFile> deleted = new ArrayList<>();
     private final List<SimulatedFile> openFiles = new ArrayList<>(); // once for each open handle
@@ -140,7 +140,7 @@ public final class SimulatedDisk implements Disk {
     private final Set<String> directories = new TreeSet<>(); // each ends in a slash
     private Map<String, SimulatedFile> names = new TreeMap<>();
     private final Map<String, SimulatedFile> durableNames = new TreeMap<>();
-    private long life; // handles of an earlier life are dead
+    private long life; // the incarnation; handles of earlier ones are invalid
     private boolean powerIsOff;
     private long changes;
     private long capacity = Long.MAX_VALUE;
@@ -272,7 +272,7 @@ public final class SimulatedDisk implements Disk {
         return Optional.of(new Rot(hit.getKey(), offset));
     }
 
-    /** Which life this is: a crash ends it, and all handles of it are dead. */
+    /** The current incarnation. A crash ends it and invalidates its handles. */
     long life() {
         return life;
     }
@@ -292,7 +292,7 @@ public final class SimulatedDisk implements Disk {
         return found;
     }
 
-    /** Asks the faults; if they cut the power, tells {@code last}. */
+    /** Consults the fault injector, and runs {@code last} if it cuts the power. */
     void before(Operation operation, String file, LastBreath last) throws IOException {
         requirePower();
         try {
@@ -308,7 +308,7 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** Carries out what cannot be done by halves. */
+    /** Performs an atomic operation. */
     void carryOut(Operation operation, String file, Step step) throws IOException {
         before(operation, file, part -> {
             if (part >= 0.5) {
@@ -326,7 +326,7 @@ public final class SimulatedDisk implements Disk {
         return new IOException("No space left on device");
     }
 
-    /** How far a file may grow that is to become so large. */
+    /** The size up to which the capacity lets a file grow, at most {@code size}. */
     long roomFor(SimulatedFile file, long size) {
         if (capacity == Long.MAX_VALUE || size <= file.size()) {
             return size;

@@ -4,13 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file of a {@link SimulatedDisk}, whatever it is called: as it is read, as it is durable, and what lies between. */
+/**
+ * A file of a {@link SimulatedDisk}, independent of its names: its visible contents, its durable contents and the
+ * unsynced changes between them.
+ */
 final class SimulatedFile {
 
     private final Contents seen = new Contents();
     private final Contents durable = new Contents();
-    private final List<DiskChange> pending = new ArrayList<>(); // seen and not durable, in order
-    private int writtenEnd; // up to where something durable was written, not only allocated
+    private final List<DiskChange> pending = new ArrayList<>(); // visible but not durable, in order
+    private int writtenEnd; // the end of the durable data, excluding preallocated space
     private boolean forgetful;
     private final SimulatedBadBlocks badBlocks = new SimulatedBadBlocks();
 
@@ -26,7 +29,7 @@ final class SimulatedFile {
         return durable;
     }
 
-    /** How many of its first bytes can rot: all that are durable, or those up to the last one that was not only allocated. */
+    /** The length of the prefix in which a bit may flip: all durable bytes, or only up to the last written one. */
     int rottable(boolean onlyWritten) {
         return onlyWritten ? Math.min(writtenEnd, durable.size()) : durable.size();
     }
@@ -35,7 +38,7 @@ final class SimulatedFile {
         return pending;
     }
 
-    /** Whether a crash would change anything that is read. */
+    /** Whether a crash would leave the visible contents unchanged. */
     boolean isSafe() {
         return pending.isEmpty() && !forgetful;
     }
@@ -49,13 +52,13 @@ final class SimulatedFile {
         return length;
     }
 
-    /** Lets everybody see a change. */
+    /** Makes a change visible to readers. */
     void change(DiskChange change) {
         change.applyTo(seen, 0, change.length());
         pending.add(change);
     }
 
-    /** A part of a change has reached the disk. */
+    /** Makes part of a change durable. */
     void reach(DiskChange change, int from, int to) {
         change.applyTo(durable, from, to);
         if (change.isWrite() && to > from) {
@@ -63,7 +66,7 @@ final class SimulatedFile {
         }
     }
 
-    /** All that is seen becomes durable, save what was forgotten. */
+    /** Makes all pending changes durable, except those that a failed sync dropped. */
     void force() {
         for (DiskChange change : pending) {
             reach(change, 0, change.length());
@@ -72,13 +75,13 @@ final class SimulatedFile {
         badBlocks.onSync();
     }
 
-    /** A sync has failed: what was not durable will never be, though it can be read as long as the system runs. */
+    /** Handles a failed sync: the pending changes never become durable, but stay readable until the machine crashes. */
     void forget() {
         forgetful |= !pending.isEmpty();
         pending.clear();
     }
 
-    /** The system is gone: what is durable is what is read. */
+    /** Handles a machine crash: the visible contents revert to the durable ones. */
     void revert() {
         pending.clear();
         forgetful = false;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 
-/** A file of a {@link SimulatedDisk} that a process has open. */
+/** An open file of a {@link SimulatedDisk}. */
 final class SimulatedHandle implements DiskFile {
 
     private final SimulatedDisk disk;
@@ -104,7 +104,8 @@ final class SimulatedHandle implements DiskFile {
         try {
             disk.carryOut(Operation.FORCE, name, () -> disk.force(file));
         } catch (IOException e) {
-            // The system takes its pages for clean all the same: a second sync would do nothing, and succeed.
+            // The kernel marks the pages clean anyway, so a second sync would succeed without
+            // writing them.
             file.forget();
             throw e;
         }

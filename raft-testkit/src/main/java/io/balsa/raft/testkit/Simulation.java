@@ -62,7 +62,7 @@ public final class Simulation<M extends StateMachine> {
         this.application = application;
     }
 
-    /** Another with the same options, and one more, before anybody else has seen it. */
+    /** Returns a copy with one more option, set before the copy is published. */
     private Simulation<M> with(String option, Consumer<Simulation<M>> change) {
         Simulation<M> other = new Simulation<>(application);
         other.servers = servers;
@@ -197,7 +197,7 @@ public final class Simulation<M extends StateMachine> {
         return with("", it -> it.onProgress = listener);
     }
 
-    // --- what to do with it ---
+    // --- running ---
 
     /**
      * Runs all seeds and blocks until done. Each run ends at its first failure; the others continue.
@@ -260,13 +260,13 @@ public final class Simulation<M extends StateMachine> {
         return seeds == 1 ? "seed " + firstSeed : "seeds " + firstSeed + " to " + (firstSeed + seeds - 1);
     }
 
-    // --- for those who run it ---
+    // --- for SeedRuns ---
 
     Application<M> application() {
         return application;
     }
 
-    /** What this seed draws, but for what the options say. */
+    /** The plan that this seed draws, overridden by the options. */
     Plan plan(long seed) {
         Plan plan = servers.isPresent() ? Plan.of(seed, servers.getAsInt()) : Plan.basic(seed);
         return plan.withTraits(Set.of(Trait.BATCH_APPLY)); // the others need the built-in workload

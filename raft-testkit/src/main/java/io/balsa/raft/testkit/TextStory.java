@@ -2,7 +2,7 @@ package io.balsa.raft.testkit;
 
 import io.balsa.raft.testkit.world.Story;
 
-/** A story as text, without the messages that servers send one another. */
+/** Collects a trace as text, without the messages between servers. */
 final class TextStory implements Story {
 
     private final StringBuilder text = new StringBuilder();
@@ -14,7 +14,7 @@ final class TextStory implements Story {
         tellNow(who, what);
     }
 
-    /** Something has happened at the time of what was told last. */
+    /** Adds an event at the time of the previous one. */
     void tellNow(String who, String what) {
         text.append(Story.line(nowNanos, who, what)).append(System.lineSeparator());
     }

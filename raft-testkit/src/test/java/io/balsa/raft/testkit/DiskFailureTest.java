@@ -121,7 +121,7 @@ class DiskFailureTest {
                     .hasMessageMatching(
                             "(no disk space for .* in disk|.* in disk (could not be written|cannot be opened)): .*: No space left on device");
             if (failure instanceof StorageFullException) {
-                story.goOn(); // noticed before anything was written: it is as before
+                story.goOn(); // detected before anything was written, so the store is unchanged
             } else {
                 assertThatThrownBy(story::goOn).isInstanceOf(RuntimeException.class);
             }

@@ -27,7 +27,7 @@ final class FailAt implements Faults {
         return new FailAt(OptionalDouble.of(carriedOut));
     }
 
-    /** From now on, counted from 0. */
+    /** Selects the operation to fail, counted from 0 starting now. */
     FailAt after(long operation) {
         operations = 0;
         failAt = operation;
@@ -40,7 +40,7 @@ final class FailAt implements Faults {
         return operations;
     }
 
-    /** What failed, if anything did: operation and file. */
+    /** The operation and file that failed, if any. */
     String hit() {
         return hitOperation.isEmpty() ? "" : hitOperation + " " + hitFile;
     }

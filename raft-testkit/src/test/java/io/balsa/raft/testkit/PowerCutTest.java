@@ -112,7 +112,7 @@ class PowerCutTest {
             power.cutAt(Long.MAX_VALUE);
         }
 
-        /** Whether all nodes have started; if not, the power has failed again. */
+        /** Returns whether all nodes started; false if the power failed again. */
         private boolean start() {
             agents = new SteppedAgents();
             network = new SteppedNetwork();
@@ -171,7 +171,7 @@ class PowerCutTest {
             var unused = node.propose(command.getBytes(StandardCharsets.UTF_8)).thenRun(onAcknowledged);
         }
 
-        /** One agent works, or one frame arrives, or, if nothing is to be done, time passes. */
+        /** Runs one agent or delivers one frame; if there is no work, advances time. */
         private void step() {
             List<SteppedAgents.Stepped> ready = new ArrayList<>();
             long nanos = Long.MAX_VALUE;
@@ -212,7 +212,7 @@ class PowerCutTest {
         }
     }
 
-    /** The power that all disks hang on: it fails at an operation that was chosen before. */
+    /** The power supply of all disks, which fails at a preselected operation. */
     private static final class Power {
 
         private long operations;

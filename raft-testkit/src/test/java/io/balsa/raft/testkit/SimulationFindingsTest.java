@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A simulation finds a state machine that")
 class SimulationFindingsTest {
 
-    /** Does something to each command, counted from 1, in an instance whose number counts from 1. */
+    /** Computes the result of a command in an instance. Both are counted from 1. */
     @FunctionalInterface
     private interface Behaviour {
         String answer(int instance, int command);
@@ -41,7 +41,7 @@ class SimulationFindingsTest {
         return report.failures().get(0);
     }
 
-    /** Where the story of an honest run with the same seed says that the command with this number stands. */
+    /** The log index of this command in the trace of a correct run with the same seed. */
     private static long indexOfCommand(int number) {
         List<Long> indexes = new ArrayList<>();
         Simulation.<StateMachine>of(() -> command -> {
@@ -151,7 +151,7 @@ class SimulationFindingsTest {
         assertThat(failure.message()).startsWith("the state machine returned null at index ");
     }
 
-    /** Has no answer. */
+    /** Returns null. */
     private static final class Speechless implements StateMachine {
 
         @Override
@@ -161,7 +161,7 @@ class SimulationFindingsTest {
         }
     }
 
-    /** Answers alike, and holds something of its own from the third command on. */
+    /** Returns the right results, but its state differs between replicas from the third command on. */
     private static final class Secretive implements StateMachine {
 
         private final int instance;

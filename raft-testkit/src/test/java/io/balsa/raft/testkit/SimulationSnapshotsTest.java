@@ -23,7 +23,7 @@ class SimulationSnapshotsTest {
 
     private static final int SEEDS = 12;
 
-    /** Counts commands, and those of an odd length; the answer is the first number only. */
+    /** Counts all commands, and those of odd length. The result is only the first count. */
     private static class Counting implements StateMachine {
 
         long all;
@@ -59,7 +59,7 @@ class SimulationSnapshotsTest {
         }
     }
 
-    /** Does not remember how many were odd. */
+    /** Leaves the count of odd commands out of its snapshots. */
     private static final class Forgetful extends Counting {
 
         @Override
@@ -69,7 +69,7 @@ class SimulationSnapshotsTest {
         }
     }
 
-    /** Writes what it holds when it is written, and not when it was captured. */
+    /** Writes its state as of the write, not as of the capture. */
     private static final class Late extends Counting {
 
         @Override
@@ -78,7 +78,7 @@ class SimulationSnapshotsTest {
         }
     }
 
-    /** Adds what it is restored to to what it holds. */
+    /** Adds a restored snapshot to its state instead of replacing it. */
     private static final class Unclean extends Counting {
 
         @Override

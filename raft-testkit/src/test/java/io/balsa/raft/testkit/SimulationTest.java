@@ -19,7 +19,7 @@ class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 60);
 
-    /** Counts, and answers with the count. */
+    /** Counts commands and returns the count. */
     static final class Counting implements StateMachine {
 
         private long count;
@@ -84,7 +84,8 @@ class SimulationTest {
 
     private static Simulation<StateMachine> answering(byte[] answer) {
         return Simulation.<StateMachine>of(() -> {
-                    AtomicInteger own = new AtomicInteger(); // without it, Java makes one object only
+                    AtomicInteger own =
+                            new AtomicInteger(); // without a captured value, Java would reuse one lambda instance
                     return command -> own.incrementAndGet() > 0 ? answer.clone() : new byte[0];
                 })
                 .seeds(3, 1);

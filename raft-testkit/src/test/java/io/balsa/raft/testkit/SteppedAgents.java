@@ -5,7 +5,7 @@ import io.balsa.raft.runtime.agent.AgentScheduler;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Agents that run only when they are told to, all on one thread. */
+/** Agents that run only when the test steps them, all on one thread. */
 final class SteppedAgents implements AgentScheduler {
 
     static final class Stepped implements Handle {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A network that delivers only when it is told to: in order between two servers, in any order otherwise. */
+/** A network that delivers only when the test steps it: in order on each link, and in any order across links. */
 final class SteppedNetwork {
 
     private record Parcel(NodeId from, int group, ByteBuffer payload) {}

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A server's dealings with its storage, drawn from a seed, and what may be found afterwards: every state that log and hard
- * state went through, how far they were promised to be durable, and how far by the promise before the last.
+ * A seeded sequence of storage calls, and a model of what may be recovered afterwards: every state of the log and hard
+ * state, and how far the last two syncs made them durable.
  */
 final class StorageStory {
 
@@ -24,7 +24,7 @@ final class StorageStory {
     private static final Membership FOUNDING = Membership.ofVoters(List.of(Member.of(1, "memory:1")));
     private static final int SEGMENT_BYTES = 4096;
 
-    /** All that a store holds. */
+    /** The complete contents of a store. */
     record Found(StoredState state, List<LogEntry> entries) {}
 
     private record Promise(int log, int hardState) {}
@@ -71,7 +71,7 @@ final class StorageStory {
         return entries;
     }
 
-    /** Tells so many steps; the store is left open. */
+    /** Runs this many steps, and leaves the store open. */
     void tell(int steps) {
         open(storage);
         long term = 1;
@@ -134,7 +134,7 @@ final class StorageStory {
         storage.close();
     }
 
-    /** What a server must not do after a failure: try again. */
+    /** Keeps writing after a failure, which a server must not do. */
     void goOn() {
         storage.sync();
     }
@@ -144,12 +144,12 @@ final class StorageStory {
         return entries(storage, logs.get(logs.size() - 1).size());
     }
 
-    /** What the log is. */
+    /** The expected log. */
     List<LogEntry> log() {
         return logs.get(logs.size() - 1);
     }
 
-    /** Whether it is what the story ended with. */
+    /** Whether this is the scenario's final state. */
     boolean isWhole(Found found) {
         return found.entries().equals(log()) && found.state().hardState().equals(hardStates.get(hardStates.size() - 1));
     }
@@ -159,7 +159,7 @@ final class StorageStory {
         return permits(found, last);
     }
 
-    /** Whether this may be found after a crash if the batch that was synced last is damaged. */
+    /** Whether this may be found after a crash if the batch that was synced last is corrupt. */
     boolean permitsWithoutLastBatch(Found found) {
         return permits(found, beforeLast);
     }

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A sync of term and vote has failed: what was written can be read as long as the system runs, and will never reach the disk.
- * The next process finds it, and repairs; whenever the power goes in that repair, what was durable before is not lost.
+ * A sync of the term and vote has failed, so the written data stays readable but never reaches the disk. The next
+ * process finds it and repairs the file. A power cut at any point of that repair must not lose what was durable before.
  */
 @Tag("long")
 @DisplayName("A durable vote")
@@ -45,7 +45,7 @@ class VoteSurvivesRepairTest {
         assertThat(cuts).isGreaterThan(10 * CHANCES);
     }
 
-    /** Whether the power went at all. */
+    /** Returns whether the power was cut at all. */
     private static boolean survives(Crash mode, long operation, Draws draws) {
         FailOnce faults = new FailOnce();
         SimulatedDisk disk = new SimulatedDisk("disk", faults);
@@ -124,7 +124,7 @@ class VoteSurvivesRepairTest {
         private long toCut = Long.MAX_VALUE;
         private double carriedOut;
 
-        /** The next sync fails, or one after it. */
+        /** Makes the nth sync from now fail. */
         void failSync(int which) {
             syncsToFailure = which;
         }

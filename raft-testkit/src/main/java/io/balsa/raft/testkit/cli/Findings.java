@@ -4,12 +4,12 @@ import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.world.ClusterRun;
 import java.util.Locale;
 
-/** What runs come to, in words. */
+/** Formats the results of runs. */
 final class Findings {
 
     private Findings() {}
 
-    /** All that is needed to see a failure again. */
+    /** Describes a failure and how to reproduce it. */
     static String of(Failure failure) {
         return String.format(
                 Locale.ROOT,
@@ -33,7 +33,7 @@ final class Findings {
                 failure.seed());
     }
 
-    /** The same for multi-group hosts, whose runs cannot be shrunk. */
+    /** Describes a failure of multi-group hosts, whose runs cannot be shrunk. */
     static String ofHosts(Failure failure, String command) {
         return String.format(
                 Locale.ROOT,
@@ -45,7 +45,7 @@ final class Findings {
                 failure.seed());
     }
 
-    /** A run in one line. */
+    /** A one-line summary of a run. */
     static String line(ClusterRun.Result result) {
         return String.format(
                 Locale.ROOT,

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import picocli.CommandLine.Help.Ansi;
 
-/** How far a sweep has come: one line that changes on a terminal, else one every ten seconds. */
+/** Prints a sweep's progress: one updating line on a terminal, otherwise a line every ten seconds. */
 final class Progress {
 
     private static final long EVERY_NANOS = 10_000_000_000L;
@@ -38,7 +38,7 @@ final class Progress {
         err.flush();
     }
 
-    /** Takes the line away, so that something else can be written there. */
+    /** Erases the line, so that other output can be printed. */
     synchronized void clear() {
         if (onLine) {
             err.print(BACK_TO_AN_EMPTY_LINE);

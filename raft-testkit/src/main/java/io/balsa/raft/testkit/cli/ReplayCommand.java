@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** {@code replay}: the story of a run, so that a person can read it. */
+/** {@code replay}: prints the trace of a run. */
 @Command(name = "replay", description = "Run one seed or scenario and print its trace.")
 final class ReplayCommand implements Callable<Integer> {
 

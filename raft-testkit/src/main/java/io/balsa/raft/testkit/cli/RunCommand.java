@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code run}: one seed, once. */
+/** {@code run}: runs one seed. */
 @Command(name = "run", description = "Run one seed and print its result.")
 final class RunCommand implements Callable<Integer> {
 

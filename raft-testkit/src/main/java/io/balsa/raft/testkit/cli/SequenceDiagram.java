@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 
-/** The last part of a run as a sequence diagram, in the language of Mermaid. */
+/** Renders the end of a run as a Mermaid sequence diagram. */
 final class SequenceDiagram implements Story {
 
     private final Deque<String> last = new ArrayDeque<>();
@@ -14,9 +14,9 @@ final class SequenceDiagram implements Story {
     private final int length;
 
     /**
-     * A diagram of a run of so many servers.
+     * Creates a diagram for this many servers.
      *
-     * @param length how many of the last things that happen it shows
+     * @param length the number of final events to show
      */
     SequenceDiagram(int servers, int length) {
         this.servers = servers;
@@ -47,7 +47,7 @@ final class SequenceDiagram implements Story {
         return String.format(Locale.ROOT, "%.6f", nanos / 1e9);
     }
 
-    /** Without what means something to Mermaid, and without the ends of the message, which the arrow shows. */
+    /** Removes Mermaid's special characters, and the sender and receiver, which the arrow shows. */
     private static String clean(String text) {
         return text.replaceAll("from=n?\\d+, to=n?\\d+(, )?", "").replaceAll("[;#\\r\\n]", ",");
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shrink}: a failing seed, made small. */
+/** {@code shrink}: minimizes the run of a failing seed. */
 @Command(name = "shrink", description = "Minimize a failing seed's run and save it as a scenario.")
 final class ShrinkCommand implements Callable<Integer> {
 

@@ -3,14 +3,14 @@ package io.balsa.raft.testkit.cli;
 import java.util.Optional;
 import picocli.CommandLine.IVersionProvider;
 
-/** Which program this is, and on what it runs: a seed means the same run only in the same version. */
+/** Reports the versions of this program and the JVM. A seed gives the same run only within one version. */
 final class Surroundings implements IVersionProvider {
 
     static final String COMMAND = "java -jar raft-testkit/target/raft-testkit.jar";
 
     Surroundings() {}
 
-    /** The version of the library and its revision, as far as the jar knows them, and of the JVM. */
+    /** The library's version and revision, if the jar records them, and the JVM's version. */
     static String line() {
         return "Balsa "
                 + Optional.ofNullable(TestkitMain.class.getPackage().getImplementationVersion())

@@ -15,11 +15,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** {@code sweep}: many seeds, summed up and judged. */
+/** {@code sweep}: runs many seeds and judges the totals. */
 @Command(name = "sweep", description = "Run many seeds, count events, and check the coverage floors.")
 final class SweepCommand implements Callable<Integer> {
 
-    /** A random start is smaller than this, so that it is easily copied. */
+    /** The bound on a random first seed, which keeps it short enough to copy. */
     private static final long STARTS = 1L << 40;
 
     @Option(names = "--from", paramLabel = "SEED", description = "The first seed. Default: random, and printed.")

@@ -48,9 +48,10 @@ public final class TestkitMain implements Runnable {
 
     /** Like {@link #main}, with other runs for {@code --hosts}. */
     public static void launch(HostStack hostStack, String[] args) {
-        // The core checks itself in assertions: they belong to what a simulation looks at. Before any of it is loaded.
+        // The core's assertions are part of a simulation's checks. Enable them before its classes
+        // load.
         TestkitMain.class.getClassLoader().setPackageAssertionStatus("io.balsa.raft", true);
-        // What nodes log is not asked for here: the story of a run tells more.
+        // Node logs are not wanted here: the trace of a run is more informative.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         PrintWriter out = new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         System.exit(commandLine(hostStack).setOut(out).execute(args));
@@ -79,7 +80,7 @@ public final class TestkitMain implements Runnable {
         return USAGE;
     }
 
-    /** Whoever gives a seed that does not fail to be shrunk, or a file that cannot be read, is told in a sentence. */
+    /** Reports a user error in one sentence, such as an unreadable file or a passing seed given to {@code shrink}. */
     private static int failed(Exception failure, CommandLine command) throws Exception {
         if (!(failure instanceof IllegalArgumentException)) {
             throw failure;

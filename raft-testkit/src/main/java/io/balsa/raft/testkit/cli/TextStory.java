@@ -4,7 +4,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.world.Story;
 import java.io.PrintWriter;
 
-/** Prints what happens in a run: time, who, what. */
+/** Prints a trace as lines of time, actor and event. */
 final class TextStory implements Story {
 
     private final PrintWriter out;

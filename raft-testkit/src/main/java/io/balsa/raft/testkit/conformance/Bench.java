@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A store on the workbench, and the storage that has it now. For one thread. */
+/** A store under test and the storage instance that currently has it open. Not thread-safe. */
 final class Bench implements AutoCloseable {
 
     static final NodeIdentity SELF = new NodeIdentity("orders", NodeId.of(1), 4711);
@@ -27,13 +27,13 @@ final class Bench implements AutoCloseable {
     static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final StorageUnderTest.Store store;
-    private @Nullable Storage storage; // the one that is open
+    private @Nullable Storage storage; // null while closed
 
     private Bench(StorageUnderTest.Store store) {
         this.store = store;
     }
 
-    /** Shows a new store to the check, open and empty, and closes it afterwards. */
+    /** Runs the check on a new, open and empty store, and closes it afterwards. */
     static void use(StorageUnderTest storage, StoragePromise.CheckOfOne check) throws Exception {
         try (Bench bench = new Bench(storage.newStore())) {
             bench.open();
@@ -54,7 +54,7 @@ final class Bench implements AutoCloseable {
         return open;
     }
 
-    /** Opens the store with a storage of its own. */
+    /** Opens the store with a new storage instance. */
     StoredState open() {
         Storage next = store.storage();
         StoredState state = next.open(SELF, FOUNDING);
@@ -62,7 +62,7 @@ final class Bench implements AutoCloseable {
         return state;
     }
 
-    /** Closes the storage in good order. */
+    /** Closes the storage cleanly. */
     void closeStorage() {
         Storage open = storage;
         storage = null;
@@ -71,19 +71,19 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** Closes the storage and opens the store anew. */
+    /** Closes the storage and opens the store again. */
     StoredState reopen() {
         closeStorage();
         return open();
     }
 
-    /** Lets the machine crash, without opening the store again. */
+    /** Crashes the machine, without opening the store again. */
     void crash(long seed) {
         storage = null;
         store.crash(seed);
     }
 
-    /** Lets the machine crash, and opens the store again. */
+    /** Crashes the machine, and opens the store again. */
     StoredState crashAndOpen(long seed) {
         crash(seed);
         return open();
@@ -122,7 +122,7 @@ final class Bench implements AutoCloseable {
         return entries;
     }
 
-    /** All entries that this state says there are. */
+    /** Reads all entries in the range that this state reports. */
     List<LogEntry> entriesOf(StoredState state) {
         List<LogEntry> entries = entriesFrom(state.base().index() + 1);
         long end = state.base().index() + entries.size();
@@ -130,7 +130,7 @@ final class Bench implements AutoCloseable {
         return entries;
     }
 
-    /** Takes a snapshot of our own state. */
+    /** Writes a local snapshot. */
     SnapshotInfo take(LogPosition last, String contents) {
         try (SnapshotSink sink = storage().beginSnapshot(last, Values.membershipIndex(last), LATER)) {
             sink.write(Values.bytes(contents));
@@ -138,7 +138,7 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** Receives a snapshot whole. */
+    /** Receives a complete snapshot. */
     SnapshotInfo receive(LogPosition last, String contents) {
         SnapshotInfo announced = Values.announced(last, contents);
         try (SnapshotSink sink = storage().receiveSnapshot(announced)) {
@@ -160,7 +160,7 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** What is in the snapshot that ends there. */
+    /** The contents of the snapshot that ends at this position. */
     String contentsOf(LogPosition last) {
         try (SnapshotSource source = storage().openSnapshot(last).orElse(null)) {
             if (source == null) {
@@ -171,7 +171,7 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** Reads it piece by piece. */
+    /** Reads a snapshot chunk by chunk. */
     static String contentsOf(SnapshotSource source) {
         ByteBuffer contents = ByteBuffer.allocate((int) source.info().sizeBytes() + 1);
         int read = source.read(0, contents);

@@ -24,7 +24,7 @@ public final class BrokenPromiseError extends AssertionError {
         return promise;
     }
 
-    /** What was seen that must not be. */
+    /** Describes the observed behaviour that breaks the contract. */
     static final class Evidence extends RuntimeException {
 
         private static final long serialVersionUID = 1L;

@@ -12,7 +12,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 
-/** Entries that a snapshot stands for may go. */
+/** Checks the compaction of entries that a snapshot covers. */
 final class CompactionPromises {
 
     private static final int MANY = 40;
@@ -43,7 +43,7 @@ final class CompactionPromises {
 
     private CompactionPromises() {}
 
-    /** Entries 1 to 40, of two runs to a term, large enough for several segments. */
+    /** Entries 1 to 40, in two runs per term, large enough for several segments. */
     private static EntryRun[] many() {
         EntryRun[] runs = new EntryRun[MANY];
         for (int i = 0; i < MANY; i++) {

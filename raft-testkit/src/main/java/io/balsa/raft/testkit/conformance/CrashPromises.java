@@ -10,10 +10,10 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.util.List;
 
-/** What is found of log and hard state after the machine went down. */
+/** Checks the log and hard state that are recovered after a crash. */
 final class CrashPromises {
 
-    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // steps of a life
+    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // counted in the steps of the scenario below
 
     static final List<StoragePromise> ALL = List.of(
             promise(
@@ -64,7 +64,7 @@ final class CrashPromises {
                 name, sentence, storage -> Crashes.everywhere(storage, () -> new Life(judge)), Ability.CRASH);
     }
 
-    /** Terms come and go, entries are appended and dropped. */
+    /** Changes terms, and appends and truncates entries. */
     private static final class Life implements Plot {
 
         private final Ledger ledger = new Ledger();
@@ -171,7 +171,7 @@ final class CrashPromises {
         Expect.that(!hit[0], "Opening takes more than " + Crashes.MAX_OPERATIONS + " operations.");
     }
 
-    /** The first crash is in the middle of the story, the second one while it is made good. */
+    /** Crashes in the middle of the scenario, and again during recovery. */
     private static boolean crashInOpening(Bench bench, int operation, int seed) {
         Life life = new Life((ledger, opened, found) -> {
             syncedEntriesSurvive(ledger, opened, found);

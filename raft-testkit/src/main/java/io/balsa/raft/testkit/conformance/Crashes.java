@@ -6,18 +6,21 @@ import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Lets the power go off wherever it can in a plot, in every way, and has the plot judge what is found. */
+/**
+ * Cuts the power at every possible point of a scenario, in every crash mode, and has the scenario verify the recovered
+ * state.
+ */
 final class Crashes {
 
-    /** How many ways to crash are tried at each place. */
+    /** The number of crash modes tried at each point. */
     static final int SEEDS = 9;
 
-    /** More than any plot takes; whoever needs more would never end. */
+    /** More operations than any scenario needs; a storage that exceeds it is assumed to loop forever. */
     static final int MAX_OPERATIONS = 20_000;
 
     private Crashes() {}
 
-    /** Between any two steps, and within them if the storage under test can do that. */
+    /** Crashes between any two steps, and within steps if the storage under test supports that. */
     static void everywhere(StorageUnderTest storage, Supplier<Plot> plots) throws Exception {
         int[] steps = {0};
         for (int after = 0; after <= steps[0]; after++) {
@@ -60,7 +63,7 @@ final class Crashes {
         return hit;
     }
 
-    /** Whether the power has gone off; it is still off then. */
+    /** Returns whether the power was cut. If so, it is still off. */
     static boolean runUntilCut(Bench bench, Plot plot, int operation) {
         plot.prepare(bench);
         List<Runnable> steps = plot.steps(bench);

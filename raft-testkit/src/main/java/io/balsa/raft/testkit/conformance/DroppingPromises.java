@@ -9,7 +9,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 
-/** What becomes of entries in whose place others are appended. */
+/** Checks the truncation of entries that an append overwrites. */
 final class DroppingPromises {
 
     static final List<StoragePromise> ALL = List.of(

@@ -4,19 +4,19 @@ import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Says what is expected of a storage, and in one sentence what it has done instead. */
+/** Assertions that describe a storage's wrong behaviour in one sentence. */
 final class Expect {
 
     private static final int LONGEST = 400;
 
     private Expect() {}
 
-    /** What was seen, to be thrown. */
+    /** Creates the exception for an observed violation. */
     static Evidence seen(String sentence) {
         return new Evidence(sentence);
     }
 
-    /** Throws this sentence unless all is well. */
+    /** Throws with this sentence unless the condition holds. */
     static void that(boolean isSo, String sentence) {
         if (!isSo) {
             throw seen(sentence);
@@ -29,7 +29,7 @@ final class Expect {
         }
     }
 
-    /** Expects that the call is refused, with such an exception. */
+    /** Expects the call to throw an exception of this type. */
     static <T extends Throwable> T refusal(Class<T> type, String what, Runnable call) {
         try {
             call.run();

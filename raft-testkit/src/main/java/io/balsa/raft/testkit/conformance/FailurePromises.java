@@ -18,7 +18,7 @@ import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.util.List;
 import java.util.Optional;
 
-/** What is told, and what is found, when an operation of the disk fails. */
+/** Checks what a storage reports, and what it later recovers, when a disk operation fails. */
 final class FailurePromises {
 
     static final List<StoragePromise> ALL = List.of(
@@ -47,9 +47,9 @@ final class FailurePromises {
 
     private FailurePromises() {}
 
-    /** What is done, of which an operation fails. */
+    /** A sequence of calls in which one disk operation fails. */
     private interface Attempt {
-        /** Returns whether the operation has come. */
+        /** Returns whether the failing operation was reached. */
         boolean failing(Bench bench, int operation);
     }
 
@@ -73,7 +73,7 @@ final class FailurePromises {
         Expect.that(!hit[0], "A few calls take more than " + Crashes.MAX_OPERATIONS + " operations.");
     }
 
-    /** What these calls throw, of which an operation fails; nothing if they return. */
+    /** Runs the calls with one failing operation, and returns their exception, if any. */
     private static Optional<Throwable> thrown(Bench bench, int operation, Runnable calls) {
         bench.store().failAt(operation);
         try {
@@ -170,7 +170,7 @@ final class FailurePromises {
         return hit;
     }
 
-    /** Whether the store takes this run; it may be that it takes nothing any more. */
+    /** Whether the store accepts this run. After a failure it may refuse all writes. */
     private static boolean appends(Bench bench, EntryRun run) {
         try {
             bench.append(run);

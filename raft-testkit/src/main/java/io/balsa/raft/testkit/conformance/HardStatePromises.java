@@ -6,7 +6,7 @@ import static io.balsa.raft.testkit.conformance.Values.voted;
 
 import java.util.List;
 
-/** Term and vote. */
+/** Checks the storage of the term and vote. */
 final class HardStatePromises {
 
     static final List<StoragePromise> ALL = List.of(

@@ -14,7 +14,7 @@ import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
 
-/** Snapshots that were received take the place of the log. */
+/** Checks that an installed snapshot replaces the log. */
 final class InstallingPromises {
 
     static final List<StoragePromise> ALL = List.of(
@@ -151,7 +151,7 @@ final class InstallingPromises {
         try {
             bench.install(at(50, 2), "late");
         } catch (IllegalArgumentException e) {
-            // It was not kept, as there is a newer one: then there is nothing to install.
+            // It was discarded because a newer one exists, so there is nothing to install.
         }
         Expect.equal(bench.entriesFrom(101), entries(run(101, 3, "next")), "the entries");
         StoredState state = bench.reopen();

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a store without snapshots was told: every state that the log and the hard state went through, and which of them a sync
- * has made durable.
+ * A model of a store without snapshots: every state of the log and the hard state, and which of them a sync has made
+ * durable.
  */
 final class Ledger {
 
@@ -17,13 +17,13 @@ final class Ledger {
     private int syncedLog;
     private int syncedHardState;
 
-    /** Notes the hard state, and then writes it: a crash within may leave it behind. */
+    /** Records the hard state before writing it, because it may survive a crash during the write. */
     void write(Bench bench, HardState next) {
         hardStates.add(next);
         bench.storage().writeHardState(next);
     }
 
-    /** Notes the run, and then appends it. */
+    /** Records the run before appending it. */
     void append(Bench bench, EntryRun run) {
         List<LogEntry> log = new ArrayList<>(log().subList(0, (int) run.firstIndex() - 1));
         log.addAll(run.entries());
@@ -31,29 +31,29 @@ final class Ledger {
         bench.storage().append(run);
     }
 
-    /** Syncs, and then notes it: it has happened only if it returns. */
+    /** Records the sync only after it has returned. */
     void sync(Bench bench) {
         bench.storage().sync();
         syncedLog = logs.size() - 1;
         syncedHardState = hardStates.size() - 1;
     }
 
-    /** The log as it is. */
+    /** The current log. */
     List<LogEntry> log() {
         return logs.get(logs.size() - 1);
     }
 
-    /** The hard state as it is. */
+    /** The current hard state. */
     HardState hardState() {
         return hardStates.get(hardStates.size() - 1);
     }
 
-    /** Every log there was. */
+    /** Every state of the log so far. */
     List<List<LogEntry>> logs() {
         return logs;
     }
 
-    /** Every hard state there was. */
+    /** Every hard state so far. */
     List<HardState> hardStates() {
         return hardStates;
     }
@@ -68,7 +68,7 @@ final class Ledger {
         return hardStates.subList(syncedHardState, hardStates.size());
     }
 
-    /** The entries that were synced, and that nothing written since has taken the place of. */
+    /** The synced entries that no later write has overwritten. */
     List<LogEntry> certain() {
         List<LogEntry> certain = logs.get(syncedLog);
         for (List<LogEntry> later : logsSinceSync()) {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What is appended, and what is told of it. */
+/** Checks appends, and how the storage reports them. */
 final class LogPromises {
 
     private static final int MIB = 1 << 20;

@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 public final class OnSimulatedDisk implements StorageUnderTest {
 
-    /** By seed, from 0 on. */
+    /** Indexed by seed. */
     private static final List<Crash> CRASHES = List.of(
             Crash.LOSE_ALL,
             Crash.KEEP_ALL,
@@ -61,7 +61,7 @@ public final class OnSimulatedDisk implements StorageUnderTest {
         private PretendingDisk seen = new PretendingDisk(disk);
         private long armedAt;
         private long operationsLeft = Long.MAX_VALUE;
-        private boolean isCut; // else it fails
+        private boolean isCut; // whether the fault is a power cut rather than an I/O error
         private boolean isHit;
 
         @Override

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whose store it is, and who may have it. */
+/** Checks a store's identity and its exclusive lock. */
 final class OpeningPromises {
 
     private static final NodeIdentity OTHER_CLUSTER = new NodeIdentity("invoices", SELF.node(), SELF.storeId());

@@ -3,15 +3,15 @@ package io.balsa.raft.testkit.conformance;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 
-/** What is done to a store until something goes wrong, and what may be found when it is opened again. Used once. */
+/** A sequence of calls that a crash interrupts, and the check of the recovered state. Used once. */
 interface Plot {
 
-    /** Done before anything can go wrong. */
+    /** Runs before any fault is injected. */
     default void prepare(Bench bench) {}
 
-    /** Done one after the other, each a call or a few. The power may go off between them, and within them. */
+    /** The steps, each of one or a few calls. The power may fail between or within them. */
     List<Runnable> steps(Bench bench);
 
-    /** Looks at what is found, in a store that was just opened. */
+    /** Verifies the state of the store that was just reopened. */
     void judge(Bench bench, StoredState found);
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A disk that, once it has failed to make a file or the directory durable, only pretends to do so when it is asked again: as
- * Linux does, which takes a page that could not be written for a clean one. For one thread.
+ * A disk on which a retried sync of a file or the directory succeeds without making anything durable. Linux behaves
+ * like this, because it marks a page clean after a failed write. Not thread-safe.
  */
 final class PretendingDisk implements Disk {
 

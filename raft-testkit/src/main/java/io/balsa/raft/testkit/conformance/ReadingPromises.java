@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** What is read, and how much of it. */
+/** Checks the contents and size limits of reads. */
 final class ReadingPromises {
 
     private static final int CONCURRENT_READS = 2000;

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Upkeep: looking for room, doing without, and reading again what was written long ago. */
+/** Checks maintenance: probing for free space, surviving a full disk, and scrubbing old data. */
 final class RoomPromises {
 
     static final List<StoragePromise> ALL = List.of(
@@ -45,12 +45,12 @@ final class RoomPromises {
                     RoomPromises::roomIsFoundAgain));
 
     private static final List<Integer> ROOMS = List.of(0, 100, 1000, 5000, 10_000, 50_000);
-    private static final int MOST_RUNS = 10_000; // more would not be a full disk
+    private static final int MOST_RUNS = 10_000; // a disk that accepts more is not full
     private static final int MANY_STEPS = 200;
 
     private RoomPromises() {}
 
-    /** What is done on a store on which there is only so much room. */
+    /** A check on a store with limited free space. */
     private interface Attempt {
         void on(Bench bench, int room);
     }
@@ -130,7 +130,7 @@ final class RoomPromises {
         throw Expect.seen("The full disk accepted " + MOST_RUNS + " runs of " + runBytes(room) + " bytes.");
     }
 
-    /** Runs of several sizes, so that what is left behind the last of them is sometimes enough for a small one. */
+    /** Varies the run size, so that the space left after the last run sometimes fits a small one. */
     private static int runBytes(int room) {
         return 700 + room % 997;
     }
@@ -194,7 +194,7 @@ final class RoomPromises {
         bench.store().leaveRoom(Long.MAX_VALUE);
         if (!(refusal instanceof StorageFullException)) {
             bench.crash(0);
-            return; // and nothing of this storage will take anything any more
+            return; // this storage instance refuses all further writes
         }
         Expect.that(bench.storage().hasRoom(), "hasRoom returned false after disk space was freed.");
         EntryRun refused = runOfSize(taken.size() + 1, 1, runBytes(room));

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is found of snapshots after the machine went down, and of the log for which they stand. */
+/** Checks the snapshots, and the log that they cover, that are recovered after a crash. */
 final class SnapshotCrashPromises {
 
     static final List<StoragePromise> ALL = List.of(

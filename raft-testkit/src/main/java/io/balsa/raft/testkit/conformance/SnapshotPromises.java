@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Snapshots of this server's own state machine. */
+/** Checks snapshots of the server's own state machine. */
 final class SnapshotPromises {
 
     static final List<StoragePromise> ALL = List.of(

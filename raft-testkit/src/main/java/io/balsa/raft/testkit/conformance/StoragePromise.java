@@ -12,13 +12,13 @@ public final class StoragePromise {
     private final Set<Ability> needs;
     private final Check check;
 
-    /** Looks for evidence that a storage breaks a promise, and throws if there is any. */
+    /** Throws if a storage breaks the rule. */
     @FunctionalInterface
     interface Check {
         void on(StorageUnderTest storage) throws Exception;
     }
 
-    /** The same, on a store that was just made and is open. */
+    /** A check that runs on one new, open store. */
     @FunctionalInterface
     interface CheckOfOne {
         void on(Bench bench) throws Exception;
@@ -35,7 +35,7 @@ public final class StoragePromise {
         return ofMany(name, sentence, storage -> Bench.use(storage, check), needs);
     }
 
-    /** One that takes more than one store to check. */
+    /** Creates a rule whose check needs more than one store. */
     static StoragePromise ofMany(String name, String sentence, Check check, Ability... needs) {
         return new StoragePromise(name, sentence, Set.copyOf(List.of(needs)), check);
     }

@@ -11,7 +11,7 @@ import io.balsa.raft.storage.SnapshotSink;
 import java.util.List;
 import java.util.Optional;
 
-/** Snapshots that are received from another server. */
+/** Checks snapshots that are received from another server. */
 final class TransferPromises {
 
     private static final LogPosition LAST = at(9, 2);

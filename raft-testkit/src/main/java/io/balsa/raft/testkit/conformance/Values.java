@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** What is written to the stores under test. */
+/** The test data that is written to stores. */
 final class Values {
 
     private Values() {}
@@ -27,7 +27,7 @@ final class Values {
         return EntryRun.of(firstIndex, term, EntryKind.COMMAND, encoded);
     }
 
-    /** An entry with so many bytes, which differ. */
+    /** An entry with this many bytes of varied content. */
     static EntryRun runOfSize(long index, long term, int bytes) {
         byte[] payload = new byte[bytes];
         for (int i = 0; i < bytes; i++) {
@@ -73,12 +73,12 @@ final class Values {
         return text.toString();
     }
 
-    /** Where the membership of our snapshots stands. */
+    /** The membership index of the test snapshots. */
     static long membershipIndex(LogPosition last) {
         return Math.min(2, last.index());
     }
 
-    /** What is announced of a snapshot with these contents. */
+    /** The metadata that a sender announces for a snapshot with these contents. */
     static SnapshotInfo announced(LogPosition last, String contents) {
         CRC32C crc = new CRC32C();
         crc.update(bytes(contents));

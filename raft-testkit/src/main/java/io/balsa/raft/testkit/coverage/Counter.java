@@ -3,65 +3,65 @@ package io.balsa.raft.testkit.coverage;
 import java.util.Locale;
 
 /**
- * What a sweep counts, and how often a sweep of {@value #SEEDS} seeds must have seen it at least.
+ * The events that a sweep counts, each with its minimum for {@value #SEEDS} seeds.
  *
- * <p>Counted from what happened inside nodes, storage and network: a fault that was planned and had no effect does not count.
- * {@link CoverageWatch} counts what it can derive; what only the world knows is named there.
+ * <p>Only actual effects in nodes, storage and network count, not faults that were planned and had none.
+ * {@link CoverageWatch} derives most counters; its comment lists the rest.
  */
 public enum Counter {
     /** A server became leader. */
     ELECTIONS_WON("elections won", 5_000),
-    /** A candidacy ended otherwise. */
+    /** A candidacy ended without a win. */
     ELECTIONS_LOST("elections lost", 2_000),
-    /** In a term that nobody led, a voter refused because another candidate had its vote. */
+    /** In a term without a leader, a voter refused because it had voted for another candidate. */
     SPLIT_VOTES("split votes", 500),
-    /** A new leader, while commands that the one before had appended were not committed. */
+    /** A leader was elected while its predecessor had uncommitted commands. */
     LEADER_CHANGES_IN_FLIGHT("leader changes while proposals in flight", 2_000),
-    /** A leader followed in its own term: it had not heard a majority. */
+    /** A leader stepped down in its own term because it lost contact with a majority. */
     CHECK_QUORUM_STEP_DOWNS("leader stepped down by check-quorum", 300),
-    /** All but a living leader spoke for the asker. */
+    /** A pre-vote was refused only because the leader was alive. */
     PRE_VOTES_REFUSED_LEADER_ALIVE("pre-vote rejected because leader alive", 300),
-    /** The asker's log was behind. */
+    /** A pre-vote was refused because the candidate's log was behind. */
     PRE_VOTES_REFUSED_LOG_BEHIND("pre-vote rejected because log behind", 300),
-    /** A follower dropped entries for others. */
+    /** A follower truncated conflicting entries. */
     TRUNCATIONS("followers truncated conflicting suffix", 1_000),
-    /** Ten or more at once. */
+    /** A follower truncated ten or more entries at once. */
     LONG_TRUNCATIONS("followers truncated conflicting suffix, >= 10", 50),
-    /** So the membership before it came back (section 4.1). */
+    /** A truncation reverted to the previous membership (section 4.1). */
     TRUNCATIONS_OF_MEMBERSHIP("truncation that removed a config entry", 50),
-    /** Entries that the commitment of one of a later term committed. */
+    /** Entries were committed by the commit of an entry of a later term. */
     COMMITTED_INDIRECTLY("entries of previous term committed indirectly", 1_000),
     /** An entry that was durable on a majority was overwritten. */
     FIGURE_8("Figure-8 situation", 10),
 
-    /** Of the own state machine, and durable. */
+    /** A local snapshot became durable. */
     SNAPSHOTS_TAKEN("snapshots taken", 2_000),
-    /** A leader has sent the last piece of one to a follower. */
+    /** A leader sent the last chunk of a snapshot. */
     SNAPSHOTS_SENT("snapshots sent", 500),
-    /** One has taken the place of a log. */
+    /** A snapshot replaced a log. */
     SNAPSHOTS_INSTALLED("snapshots installed", 500),
-    /** A piece came of one that the receiver did not need, or of a leader of an earlier term. */
+    /** A chunk arrived of an unneeded snapshot, or from the leader of an earlier term. */
     SNAPSHOTS_STALE("snapshot install rejected as stale", 50),
     /** A chunk came from the current leader, to which the receiver had acknowledged entries after the snapshot. */
     SNAPSHOTS_BEHIND_TAIL("snapshot chunk behind the acknowledged tail", 2_000),
     /** The same, and the snapshot ended above the receiver's commit index, so only the matching entry protects the tail. */
     SNAPSHOTS_INSIDE_TAIL("snapshot chunk inside the uncommitted, acked tail", 200),
-    /** A leader went on with what the follower had of one already, from another leader or before it crashed. */
+    /** A transfer resumed from data received from another leader or before a crash. */
     SNAPSHOTS_RESUMED("snapshot interrupted and resumed", 50),
-    /** The receiver's log ended after it. */
+    /** The receiver's log extended beyond the snapshot. */
     SNAPSHOTS_ON_LONGER_LOG("snapshot install on a node with a longer log", 20),
-    /** The receiver's log had other entries than those that are committed. */
+    /** The receiver's log conflicted with the committed log. */
     SNAPSHOTS_ON_CONFLICTING_LOG("snapshot install with conflicting log", 20),
     /** The receiver's log had a membership that was not committed. */
     SNAPSHOTS_ON_MEMBERSHIP("snapshot install with uncommitted config entry", 10),
 
-    /** A membership was committed that is not joint, nor is the one before it, and does more than name a store. */
+    /** A membership change was committed without a joint phase, and did more than record a store id. */
     SIMPLE_CHANGES("simple config changes committed", 500),
     /** A joint membership was committed. */
     JOINT_ENTERED("joint entered", 300),
     /** The membership after a joint one was committed. */
     JOINT_LEFT("joint left", 300),
-    /** And another leader had begun with it. */
+    /** A joint phase was ended by a different leader than the one that began it. */
     JOINT_SURVIVED("joint survived leader change", 50),
     /** An operator repeated a change, and it succeeded. */
     CHANGES_REPEATED("changes repeated", 200),
@@ -69,57 +69,57 @@ public enum Counter {
     CHANGES_WITHDRAWN("changes withdrawn", 20),
     /** An operator removed another voter while a new one was still a learner. */
     CHANGES_PASSED("changes that passed a waiting one", 10),
-    /** By a membership that was committed. */
+    /** A committed membership promoted a learner. */
     LEARNERS_PROMOTED("learner promoted", 100),
-    /** The same. */
+    /** A committed membership demoted a voter. */
     VOTERS_DEMOTED("voter demoted", 50),
     /** A leader has committed the membership that takes its vote away. */
     LEADERS_REMOVED("leader removed itself", 50),
-    /** Somebody who is no member any more has asked for votes, or whether it would get them. */
+    /** A removed server requested votes or pre-votes. */
     REMOVED_SHOUTED("removed node kept shouting", 50),
     /** A member got a heartbeat from a leader that its membership lacks; once for each term. */
     LEADERS_UNKNOWN_TO_MEMBER("member met a leader outside its membership", 70),
     /** The same for a node that is no member yet, whose seeds lack the leader. */
     LEADERS_UNKNOWN_TO_JOINER("joiner met a leader outside its seeds", 200),
 
-    /** A server came back. */
+    /** A server restarted. */
     RESTARTS("restarts", 3_000),
     /** Its storage cut a torn tail. */
     RESTARTS_TORN_TAIL("restarts with torn tail truncated", 300),
     /** Entries that had been written, and not synced, were gone. */
     RESTARTS_LOST_SUFFIX("restarts with lost un-synced suffix", 500),
-    /** A file of term and vote was found that was not written to its end. */
+    /** A partly written term-and-vote file was found. */
     RESTARTS_HALF_METADATA("restarts with half-written metadata file", 100),
-    /** Of term and vote and entries that belonged together, one was written. */
+    /** A crash came between the hard state and the entries of one batch. */
     CRASHES_BETWEEN_WRITES("crash between log write and metadata write", 100),
-    /** A snapshot was durable, and the log that it stands for not yet cut. */
+    /** A crash came after a snapshot was durable and before the log was truncated. */
     CRASHES_BEFORE_LOG_TRUNCATION("crash between snapshot rename and log truncation", 50),
     /** A sync failed, and the node stopped. */
     SYNC_FAILURES("fsync EIO => fail-stop", 50),
     /** The sync that publishes a received snapshot failed, and the node stopped although it had nothing to append. */
     RECEPTION_SYNC_FAILURES("fsync EIO of a received snapshot => fail-stop", 100),
-    /** The disk was full, and the node went on by itself when there was room. */
+    /** The disk was full, and the node resumed by itself once space was free. */
     DISK_FULL_RECOVERED("ENOSPC recovered", 50),
-    /** Damaged bytes were recognised. */
+    /** Corrupt bytes were detected. */
     BIT_ROT_DETECTED("bit rot detected", 50),
-    /** A damaged record with synced records after it: refused, or cut off, and up to where the log was is remembered. */
+    /** A corrupt record was followed by synced ones. The log was refused, or truncated with its former end recorded. */
     CRC_FAILURES_REFUSED("CRC failure in the middle of the log refused", 20),
-    /** Damage was cut off, and a leader gave back what came after it: the server votes again. */
+    /** A leader restored the entries lost to corruption, and the server votes again. */
     LOGS_MENDED("corrupt logs repaired by a leader", 20),
-    /** The newest snapshot was damaged, and what was before the log was lost: a leader sent one, and the rest. */
+    /** The newest snapshot was corrupt, and a leader sent a replacement and the later entries. */
     SNAPSHOTS_MENDED("corrupt snapshots repaired by a leader", 5),
-    /** A server came back once more before a leader had given back all. */
+    /** A server restarted before its repair was complete. */
     MENDING_INTERRUPTED("restarts during a repair", 5),
 
-    /** Lost by chance or stopped by a cut link. */
+    /** A message was dropped at random or by a cut link. */
     MESSAGES_DROPPED("messages dropped", 100_000),
-    /** Arrived again. */
+    /** A message arrived again. */
     MESSAGES_DUPLICATED("messages duplicated", 50_000),
-    /** Arrived after one that was sent later. */
+    /** A message arrived after one that was sent later. */
     MESSAGES_REORDERED("messages reordered", 50_000),
     /** The receiver was in a later term. */
     MESSAGES_A_TERM_LATE("messages delivered >= 1 term late", 5_000),
-    /** By two or more. */
+    /** The receiver was two or more terms ahead. */
     MESSAGES_TERMS_LATE("messages delivered >= 2 terms late", 500),
     /** A link let messages through in one direction and stopped some in the other. */
     ONE_WAY_PARTITIONS("one-way partitions", 100),
@@ -127,49 +127,49 @@ public enum Counter {
     BRIDGES("bridge", 100),
     /** Every server sees a majority, no two the same. */
     RINGS("majorities ring", 100),
-    /** Nothing in, nothing out. */
+    /** A leader could neither send nor receive. */
     LEADERS_ISOLATED("leader isolated alone", 100),
 
-    /** A follower was told that its leader's process is gone, and it was. */
+    /** A follower received a true report that its leader's process was gone. */
     LEADERS_GONE("leader reported gone", 2_000),
-    /** A follower was told so of a leader that goes on leading. */
+    /** A follower received a false report that its leader's process was gone. */
     LEADERS_FALSELY_GONE("leader falsely reported gone", 5_000),
 
-    /** A leader stood still for longer than the others wait. */
+    /** A leader paused for longer than an election timeout. */
     LEADER_PAUSES("pauses longer than an election timeout of a leader", 200),
-    /** Time came to a server so late that all its timers were over. */
+    /** A server paused until all its timers had expired. */
     LATE_TIMERS("burst of late timers", 200),
 
     /** A leader served a read. */
     READS_BY_INDEX("reads: ReadIndex ok", 10_000),
-    /** A leader served a read without asking anybody. */
+    /** A leader served a read from its lease. */
     READS_BY_LEASE("reads: lease ok", 5_000),
-    /** A follower served one. */
+    /** A follower served a read. */
     READS_BY_FOLLOWERS("reads: follower read ok", 2_000),
-    /** A leader got a read before it knew what is committed, and held it. */
+    /** A leader held a read until it had committed an entry of its own term. */
     READS_BEFORE_OWN_COMMIT("reads: refused, no own-term commit yet", 200),
-    /** A client asked again, and another leader was there. */
+    /** A client retried a read under a new leader. */
     READS_RETRIED("reads: retried after leader change", 200),
     /** A query threw, and the client got its exception. */
     QUERIES_THROWN("reads: query threw", 10_000),
 
-    /** Acknowledged. */
+    /** An operation was acknowledged. */
     OPERATIONS_OK("client ops ok", 100_000),
-    /** Nobody knows. */
+    /** An operation's outcome was unknown. */
     OPERATIONS_UNKNOWN("client ops unknown", 1_000),
-    /** Took no effect, and the client was told. */
+    /** An operation was reported as not applied. */
     OPERATIONS_FAILED("client ops definitely failed", 1_000),
-    /** A compare-and-set that set. */
+    /** A compare-and-set succeeded. */
     CAS_SUCCEEDED("CAS success", 1_000),
-    /** One that did not. */
+    /** A compare-and-set found a different value. */
     CAS_FAILED("CAS failure", 1_000),
-    /** A command that came again was not applied again. */
+    /** A duplicate command was not applied again. */
     DUPLICATES_SUPPRESSED("session duplicates suppressed", 200),
-    /** A follower passed on what its user wanted, and got the leader's answer. */
+    /** A follower forwarded a proposal and received the leader's reply. */
     PROPOSALS_FORWARDED("proposals forwarded and answered", 20_000),
-    /** The leadership went to another server. */
+    /** A leadership transfer succeeded. */
     TRANSFERS("leadership transfers ok", 200),
-    /** It did not, in time. */
+    /** A leadership transfer did not complete in time. */
     TRANSFERS_ABORTED("leadership transfers aborted", 50),
 
     /** A node of another history met a cluster, was refused and kept its data. */
@@ -219,13 +219,13 @@ public enum Counter {
     MINORITIES_STOPPED_ON_HEALTH("minorities stopped on clean health", 200),
     /** One in each seed. */
     LIVENESS_RUN("liveness phases run", Counter.SEEDS),
-    /** Those in which no progress was possible: fewer than one in a hundred seeds. */
+    /** Liveness phases in which no progress was possible; must be fewer than one per hundred seeds. */
     LIVENESS_INCONCLUSIVE("liveness phases legit-inconclusive", 20, true);
 
-    /** For how many seeds the floors are. */
+    /** The number of seeds for which the floors are stated. */
     public static final long SEEDS = 2_000;
 
-    /** Below this, a floor that was scaled down says nothing. */
+    /** A scaled floor below this is not enforced. */
     private static final long LEAST_SCALED = 5;
 
     private final String label;
@@ -242,33 +242,33 @@ public enum Counter {
         this.isCeiling = isCeiling;
     }
 
-    /** What it counts, in the words of the specification. */
+    /** The label in reports. */
     public String label() {
         return label;
     }
 
-    /** Its name in the line of a seed. */
+    /** Its key in a seed's summary line. */
     public String key() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether it must stay below its bound, and not reach it. */
+    /** Whether its bound is a ceiling rather than a floor. */
     public boolean isCeiling() {
         return isCeiling;
     }
 
-    /** What so many seeds must reach, rounded up, or must stay below: in a few seeds, a few are allowed. */
+    /** The bound scaled to this many seeds, rounded up. A ceiling allows a few occurrences even in a small sweep. */
     public long boundFor(long seeds) {
         long scaled = (bound * seeds + SEEDS - 1) / SEEDS;
         return isCeiling ? Math.max(LEAST_SCALED, scaled) : scaled;
     }
 
-    /** Whether so many seeds are too few to demand anything. */
+    /** Whether this many seeds are too few to enforce the bound. */
     public boolean isOnlyReported(long seeds) {
         return bound * seeds < LEAST_SCALED * SEEDS && !isCeiling;
     }
 
-    /** Whether so many seeds may have counted this. */
+    /** Whether this count meets the bound for this many seeds. */
     public boolean isMetBy(long count, long seeds) {
         return isCeiling ? count < boundFor(seeds) : isOnlyReported(seeds) || count >= boundFor(seeds);
     }

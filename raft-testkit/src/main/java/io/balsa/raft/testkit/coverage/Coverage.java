@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** What was counted: in one run, or in all runs of a sweep. Not safe for use by several threads. */
+/** The coverage counts of one run or of a whole sweep. Not thread-safe. */
 public final class Coverage {
 
     private static final Counter[] COUNTERS = Counter.values();
@@ -14,15 +14,14 @@ public final class Coverage {
     private final Tally<Mark> seen = new Tally<>(MARKS);
     private final Tally<HostCounter> ofHosts = new Tally<>(HostCounter.values());
 
-    /** Nothing counted yet. */
     public Coverage() {}
 
-    /** It happened once more. */
+    /** Counts one occurrence. */
     public void count(Counter counter) {
         counts.add(counter, 1);
     }
 
-    /** It happened so many times more. */
+    /** Counts several occurrences. */
     public void count(Counter counter, long times) {
         if (times < 0) {
             throw new IllegalArgumentException(counter + " happened " + times + " times");
@@ -30,27 +29,24 @@ public final class Coverage {
         counts.add(counter, times);
     }
 
-    /** It happened once more, on a multi-group host. */
+    /** Counts one occurrence on a multi-group host. */
     public void count(HostCounter counter) {
         ofHosts.add(counter, 1);
     }
 
-    /** A thing of this kind happened. */
+    /** Counts one occurrence of a mark. */
     public void see(Mark mark) {
         seen.add(mark, 1);
     }
 
-    /** How often it happened. */
     public long of(Counter counter) {
         return counts.of(counter);
     }
 
-    /** How many things of this kind happened. */
     public long of(Mark mark) {
         return seen.of(mark);
     }
 
-    /** How often it happened on multi-group hosts. */
     public long of(HostCounter counter) {
         return ofHosts.of(counter);
     }
@@ -67,7 +63,7 @@ public final class Coverage {
         ofHosts.addAll(other.ofHosts);
     }
 
-    /** Everything that happened at all, in one line. */
+    /** All non-zero counters, in one line. */
     public String line() {
         StringJoiner line = new StringJoiner(" ");
         for (Counter counter : COUNTERS) {
@@ -79,10 +75,10 @@ public final class Coverage {
     }
 
     /**
-     * A bound that a sweep did not keep.
+     * A bound that a sweep missed.
      *
-     * @param count what was counted
-     * @param bound what it should have reached, or for a ceiling stayed below
+     * @param count the actual count
+     * @param bound the floor or ceiling
      */
     public record Shortfall(Counter counter, long count, long bound) {
         @Override
@@ -92,7 +88,7 @@ public final class Coverage {
         }
     }
 
-    /** The counters whose bounds a sweep of so many seeds did not keep. */
+    /** The counters that miss their bounds for this many seeds. */
     public List<Shortfall> missing(long seeds) {
         List<Shortfall> missing = new ArrayList<>();
         for (Counter counter : COUNTERS) {
@@ -103,7 +99,7 @@ public final class Coverage {
         return missing;
     }
 
-    /** The kinds of things that can happen, and never did. */
+    /** The reachable marks that never occurred. */
     public List<Mark> dead() {
         List<Mark> dead = new ArrayList<>();
         for (Mark mark : MARKS) {
@@ -114,7 +110,7 @@ public final class Coverage {
         return dead;
     }
 
-    /** Every counter with its bound for so many seeds, what cannot be seen, and what was never seen. */
+    /** A table of every counter with its bound for this many seeds, and of the unreachable and unseen marks. */
     public String table(long seeds) {
         StringBuilder table = new StringBuilder();
         if (isOfHosts()) {

@@ -28,10 +28,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches the servers of a cluster from within and counts what can be derived from that: see {@link Counter}.
+ * Derives the {@link Counter counters} from the internal events of a cluster's servers.
  *
- * <p>What only the world knows, it counts itself, with {@link Coverage#count}: what became of frames, which links really
- * stopped something, what clients were told, which failures of a disk stopped a node, and liveness.
+ * <p>The simulated world counts the rest itself, through {@link Coverage#count}: the fates of frames, cuts that dropped
+ * a message, client results, disk failures that stopped a node, and liveness.
  */
 public final class CoverageWatch {
 
@@ -50,7 +50,7 @@ public final class CoverageWatch {
     private final SnapshotCounts snapshots;
     private final SessionCounts sessions = new SessionCounts(coverage);
 
-    /** Watches the servers of a cluster that was founded so, and in which servers up to this number may ever be. */
+    /** Watches a cluster with this initial membership and at most this many servers. */
     public CoverageWatch(Membership founding, RaftConfig config, int servers) {
         this.electionTimeoutNanos = config.electionTimeout().toNanos();
         if (servers >= MOST_SERVERS || founding.members().lastKey().value() > servers) {
@@ -79,7 +79,7 @@ public final class CoverageWatch {
                 memberships.latest().voters().stream().map(this::server).toList());
     }
 
-    /** What was counted so far. */
+    /** The counts so far. */
     public Coverage coverage() {
         return coverage;
     }
@@ -95,9 +95,9 @@ public final class CoverageWatch {
         return term != 0 && term < elections.ledTerm();
     }
 
-    // --- the life of a server ---
+    // --- server lifecycle ---
 
-    /** A server has started, with this on its disk, all of the log among it. */
+    /** Called when a server has started, with its stored state and its whole log. */
     public void onStart(NodeId id, StoredState found, List<EntryRun> entries) {
         WatchedServer server = server(id);
         if (server.lives++ > 0) {
@@ -117,10 +117,10 @@ public final class CoverageWatch {
     }
 
     /**
-     * What its storage had to repair when it started; called together with {@link #onStart}.
+     * Counts the repairs made at startup; called together with {@link #onStart}.
      *
-     * @param cutBytes of a torn tail of the log
-     * @param halfWrittenMetadata whether one copy of term and vote was not whole
+     * @param cutBytes the length of the torn tail removed from the log
+     * @param halfWrittenMetadata whether one copy of the term and vote was incomplete
      */
     public void onRecovered(long cutBytes, boolean halfWrittenMetadata) {
         if (cutBytes > 0) {
@@ -136,7 +136,7 @@ public final class CoverageWatch {
         return server(id).isBetweenWrites();
     }
 
-    /** Whether a snapshot is durable, and the log that it stands for is about to be cut, but is not yet. */
+    /** Whether a snapshot is durable and the truncation of the log that it covers is still pending. */
     public boolean isBeforeLogCut(NodeId id) {
         return server(id).snapshotStage != SnapshotStage.NONE;
     }
@@ -154,26 +154,26 @@ public final class CoverageWatch {
         server.end();
     }
 
-    /** The whole process stood still for so long, while it had something to do. */
+    /** The whole process paused for this long while it had work to do. */
     public void onPaused(NodeId id, long nanos) {
         if (server(id).role == RaftRole.LEADER && nanos > electionTimeoutNanos) {
             coverage.count(Counter.LEADER_PAUSES);
         }
     }
 
-    // --- what its storage does ---
+    // --- storage events ---
 
-    /** The storage has taken term and vote. */
+    /** The storage has written the term and vote. */
     public void onWritten(NodeId id, HardState state) {
         server(id).statesWritten++;
     }
 
-    /** The storage has taken entries, which are not synced. */
+    /** The storage has appended entries, which are not yet synced. */
     public void onWritten(NodeId id, EntryRun run) {
         server(id).written.add(run);
     }
 
-    /** Everything that Readies up to this number wanted to be written is durable. */
+    /** The Readies up to this number are durable. */
     public void onDurable(NodeId id, long number) {
         WatchedServer server = server(id);
         server.written.clear();
@@ -187,17 +187,17 @@ public final class CoverageWatch {
         }
     }
 
-    /** A snapshot, of its own or of a leader, is durable and visible. */
+    /** A local or received snapshot is durable and visible. */
     public void onSnapshotPublished(NodeId id, SnapshotInfo snapshot) {
         snapshots.onPublished(server(id), snapshot);
     }
 
-    /** The storage has installed a snapshot, or let go of entries that one covers. */
+    /** The storage has installed a snapshot or compacted the log. */
     public void onLogCut(NodeId id) {
         snapshots.onLogCut(server(id));
     }
 
-    // --- what is asked of it ---
+    // --- requests ---
 
     /** An operator was refused a snapshot. Other refusals are seen where they are made, in the core. */
     public void onSnapshotRefused(ChangeRefusal reason) {
@@ -219,9 +219,9 @@ public final class CoverageWatch {
         coverage.count(Counter.READS_BY_LEASE);
     }
 
-    // --- what its core does ---
+    // --- core events ---
 
-    /** This is about to happen to the core of a server. */
+    /** Called before a server's core steps this input. */
     public void onStep(NodeId id, RaftCore core, Input input) {
         input.dispatch(kinds);
         WatchedServer server = server(id);
@@ -239,7 +239,7 @@ public final class CoverageWatch {
             boolean leads = server(gone.peer()).role == RaftRole.LEADER;
             coverage.count(leads ? Counter.LEADERS_FALSELY_GONE : Counter.LEADERS_GONE);
         } else if (input instanceof Input.RoomChanged room && room.hasRoom()) {
-            coverage.count(Counter.DISK_FULL_RECOVERED); // it is told only after the contrary
+            coverage.count(Counter.DISK_FULL_RECOVERED); // free space is only reported after a full disk
         }
     }
 
@@ -267,7 +267,9 @@ public final class CoverageWatch {
         }
     }
 
-    /** What it would count as, if this were refused. One that comes too late to count is refused for that alone. */
+    /**
+     * The counter for a refusal of this pre-vote. A stale request is refused for that reason alone, and does not count.
+     */
     private static Counter ifRefused(RaftCore core, PreVote request) {
         if (request.term() < core.currentTerm()) {
             return Counter.MESSAGES_A_TERM_LATE;
@@ -284,7 +286,7 @@ public final class CoverageWatch {
         }
     }
 
-    /** A server's core wants this done. */
+    /** Called when a server's core has produced a Ready. */
     public void onReady(NodeId id, Ready ready) {
         WatchedServer server = server(id);
         snapshots.onReady(server, ready);
@@ -341,7 +343,7 @@ public final class CoverageWatch {
         server.commitIndex = ready.commitIndex();
     }
 
-    /** Answers come in the order of the questions. */
+    /** Replies are sent in the order of the requests. */
     private void onPreVoteAnswered(WatchedServer server, PreVoteReply reply) {
         Counter refused = server.preVotes.poll();
         if (refused != null && !reply.granted() && refused != Counter.MESSAGES_A_TERM_LATE) {
@@ -368,12 +370,12 @@ public final class CoverageWatch {
         }
     }
 
-    /** Such a message, of which no core hears, is about to arrive. */
+    /** Called before the delivery of a message that bypasses the core. */
     public void onDelivered(NodeMessage message) {
         received.onNodeMessage(message);
     }
 
-    /** The run is over: counts what could not be known before. */
+    /** Adds the counts that are only known at the end of the run. */
     public Coverage finish() {
         elections.finish();
         return coverage;

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which entries were durable on a majority at once, and which of those were overwritten later, as figure 8 of the paper
- * (3.7 of the dissertation) shows that they may be, if no entry of the leader's own term follows them on that majority.
+ * Tracks entries that were durable on a majority, and counts those that were later overwritten. Figure 8 of the paper
+ * (3.7 of the dissertation) shows that this can happen if no entry of the leader's own term follows them on that
+ * majority.
  */
 final class DurableMajorities {
 
@@ -34,7 +35,7 @@ final class DurableMajorities {
         change(server, (int) run.firstIndex(), run.count(), run.term());
     }
 
-    /** A server has found this on its disk, after what a snapshot stands for. */
+    /** A server recovered these entries after its snapshot. */
     void onFound(WatchedServer server, LogPosition base, List<EntryRun> found) {
         if (server.durable.last() < base.index() || server.durable.termAt(base.index()) != base.term()) {
             server.durable.append((int) base.index() + 1, 0, 0);

@@ -5,10 +5,10 @@ import io.balsa.raft.core.Notice;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How candidacies end, and how leaders follow one another. */
+/** Counts election outcomes and leader changes. */
 final class Elections {
 
-    /** What is known of a term: whether somebody won it, and whether candidates competed for a vote. */
+    /** Whether a term had a winner, and whether candidates competed for a vote in it. */
     private static final class Term {
         private boolean led;
         private boolean contested;
@@ -18,7 +18,7 @@ final class Elections {
     private final long longestSyncNanos;
     private final Map<Long, Term> terms = new TreeMap<>();
     private long ledTerm;
-    private boolean lostInFlight; // since the last election, a leader has left office with proposals in flight
+    private boolean lostInFlight; // since the last election, a leader has stepped down with proposals in flight
 
     Elections(Coverage coverage, long longestSyncNanos) {
         this.coverage = coverage;
@@ -51,7 +51,8 @@ final class Elections {
             server.candidacy = change.term();
         }
         if (server.role == RaftRole.LEADER && change.role() != RaftRole.LEADER) {
-            // Two more reasons there are to follow in one's own term: no vote any more, and a disk that is too slow.
+            // A leader also steps down in its own term if it loses its vote or its disk is too
+            // slow.
             if (change.term() == server.term && server.isVoter() && !server.waitsForDisk(longestSyncNanos)) {
                 coverage.count(Counter.CHECK_QUORUM_STEP_DOWNS);
             }
@@ -64,7 +65,7 @@ final class Elections {
         server.term = change.term();
     }
 
-    /** A leader is not one any more, or is gone. */
+    /** A leader has stepped down or crashed. */
     void leftOffice(WatchedServer leader) {
         lostInFlight |= leader.hasProposalsInFlight();
         leader.proposed = 0;
@@ -75,7 +76,7 @@ final class Elections {
         term(term).led = true;
         boolean inFlight = lostInFlight;
         for (WatchedServer other : all) {
-            // The one before may not have heard of it yet.
+            // The previous leader may not have learned of the election yet.
             inFlight |= other.role == RaftRole.LEADER && other.term == ledTerm && other.hasProposalsInFlight();
         }
         if (inFlight) {
@@ -85,7 +86,7 @@ final class Elections {
         ledTerm = Math.max(ledTerm, term);
     }
 
-    /** No more elections: terms that nobody has won will not be won. */
+    /** Ends the run: terms without a winner will not get one. */
     void finish() {
         for (Term term : terms.values()) {
             if (term.contested && !term.led) {

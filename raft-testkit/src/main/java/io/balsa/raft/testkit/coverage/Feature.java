@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.coverage;
 
-/** What the simulated world does not have, and some marks wait for. */
+/** Whether the simulation can reach a {@link Mark}. */
 public enum Feature {
-    /** Nothing is missing. */
+    /** The mark is reachable. */
     NONE(""),
-    /** What no simulated cluster gets into; scripted tests do. */
+    /** Only scripted tests reach the mark. */
     OUT_OF_REACH("not simulated: covered by scripted tests");
 
     private final String reason;
@@ -13,7 +13,7 @@ public enum Feature {
         this.reason = reason;
     }
 
-    /** Why what waits for it cannot be seen. */
+    /** Why the mark is unreachable. */
     public String reason() {
         return reason;
     }

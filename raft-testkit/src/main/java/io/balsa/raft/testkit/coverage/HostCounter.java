@@ -94,7 +94,7 @@ public enum HostCounter {
     ENTRIES_HELD_BACK("checks that found a link congested", 50_000),
     /** A group committed promptly while another congested its links. */
     CONGESTED_WRITES("prompt writes on congested links", 200),
-    /** A host or replica failed while its beats and signals were on their way. */
+    /** A host or replica failed while its beats and signals were in flight. */
     FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 150),
     /** It also restarted before they had arrived. */
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),

@@ -5,7 +5,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 
-/** Sees the marks of inputs, notices and roles. A kind that is added to them does not compile until it has a mark. */
+/** Records the marks of inputs, notices and roles. A new kind does not compile until it has a mark. */
 final class Kinds implements Input.Handler, Notice.Handler {
 
     private final Coverage coverage;

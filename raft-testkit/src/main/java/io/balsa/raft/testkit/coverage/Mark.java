@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.coverage;
 import java.util.Locale;
 
 /**
- * The kinds of things that can happen at the faces of a node: each must have been seen in a sweep. One that was not is dead
- * code, or a hole in the simulation.
+ * The kinds of events at a node's interfaces. A sweep must see each one: an unseen mark is dead code or a gap in the
+ * simulation.
  */
 public enum Mark {
     /** See {@link io.balsa.raft.core.Notice.Appended}. */
@@ -116,7 +116,7 @@ public enum Mark {
     SESSION_REFUSAL_ALREADY_ACKNOWLEDGED,
     /** See {@link io.balsa.raft.session.SessionRefusal#SEQUENCE_REUSED}. */
     SESSION_REFUSAL_SEQUENCE_REUSED,
-    /** See {@link io.balsa.raft.session.SessionRefusal#TOO_MANY_UNACKNOWLEDGED}: of a thousand and more. */
+    /** See {@link io.balsa.raft.session.SessionRefusal#TOO_MANY_UNACKNOWLEDGED}: needs a thousand or more. */
     SESSION_REFUSAL_TOO_MANY_UNACKNOWLEDGED(Feature.OUT_OF_REACH),
     /** See {@link io.balsa.raft.session.SessionRefusal#MALFORMED}: a node lets nothing like that into the log. */
     SESSION_REFUSAL_MALFORMED(Feature.OUT_OF_REACH),
@@ -273,12 +273,12 @@ public enum Mark {
         this.waitsFor = waitsFor;
     }
 
-    /** What has to exist before it can be seen; {@link Feature#NONE} if it can be now. */
+    /** Why the simulation cannot reach this mark; {@link Feature#NONE} if it can. */
     public Feature waitsFor() {
         return waitsFor;
     }
 
-    /** What was seen. */
+    /** The label in reports. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

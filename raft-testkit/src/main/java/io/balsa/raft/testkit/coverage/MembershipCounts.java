@@ -14,13 +14,13 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** How the membership changes, and what becomes of those who are no members any more. */
+/** Counts membership changes and the behaviour of removed servers. */
 final class MembershipCounts {
 
     private final Coverage coverage;
     private final MembershipRows committed;
-    private final Set<NodeId> everMembers = new HashSet<>(); // looked up only
-    private long jointTerm; // of the entry of the joint membership that was committed last
+    private final Set<NodeId> everMembers = new HashSet<>(); // never iterated
+    private long jointTerm; // the entry term of the last committed joint membership
 
     MembershipCounts(Coverage coverage, Membership founding) {
         this.coverage = coverage;
@@ -28,12 +28,12 @@ final class MembershipCounts {
         everMembers.addAll(founding.members().keySet());
     }
 
-    /** The latest that is committed anywhere. */
+    /** The latest membership committed on any server. */
     Membership latest() {
         return committed.latest().membership();
     }
 
-    /** The entries of a log from this index on are dropped for others. */
+    /** A server's entries from this index on are overwritten. */
     void onTruncated(WatchedServer server, long first) {
         if (server.memberships.latest().index() >= first) {
             coverage.count(Counter.TRUNCATIONS_OF_MEMBERSHIP);
@@ -41,9 +41,9 @@ final class MembershipCounts {
     }
 
     /**
-     * A server is the first to know that its entries up to {@code last} are committed; up to {@code after} it was known.
+     * Called when a server advances the cluster's commit index from {@code after} to {@code last}.
      *
-     * @return whether there is another membership among them
+     * @return whether those entries include a new membership
      */
     boolean onCommitted(WatchedServer server, long after, long last) {
         for (long index = server.memberships.nextAfter(after);

@@ -26,7 +26,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
 
-/** Sees the marks of messages in one direction. A kind that is added does not compile until it has marks. */
+/** Records the marks of messages in one direction. A new kind does not compile until it has marks. */
 final class MessageKinds implements Message.Handler {
 
     private final Coverage coverage;
@@ -127,7 +127,7 @@ final class MessageKinds implements Message.Handler {
         message.dispatch(beside);
     }
 
-    /** What nodes say to one another beside Raft. */
+    /** Handles the messages between nodes that are not part of Raft. */
     private final class Beside implements NodeMessage.Handler {
 
         @Override

@@ -6,7 +6,7 @@ import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 
-/** Counts what became of entries of sessions, each when the first server applies it. */
+/** Counts the outcomes of session entries, each when it is first applied. */
 final class SessionCounts {
 
     private final Coverage coverage;

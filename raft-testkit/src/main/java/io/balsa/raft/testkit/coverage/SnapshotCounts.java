@@ -10,19 +10,22 @@ import io.balsa.raft.storage.SnapshotInfo;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What becomes of snapshots. */
+/** Counts snapshot transfers and installations. */
 final class SnapshotCounts {
 
-    /** A leader sends this to a follower. */
+    /** A leader and the follower to which it sends. */
     private record Link(NodeId from, NodeId to) {}
 
-    /** What was sent last over a link: what, by the leader of which term, in which life of the follower, and whether all. */
+    /**
+     * The last transfer on a link: its snapshot, the leader's term, the follower's incarnation, and whether it is
+     * complete.
+     */
     private record Sent(LogPosition snapshot, long term, int life, boolean all) {}
 
     private final Coverage coverage;
     private final TermLog canon;
     private final long trailingEntries;
-    private final Map<Link, Sent> sent = new HashMap<>(); // looked up only
+    private final Map<Link, Sent> sent = new HashMap<>(); // never iterated
 
     SnapshotCounts(Coverage coverage, TermLog canon, long trailingEntries) {
         this.coverage = coverage;
@@ -30,9 +33,9 @@ final class SnapshotCounts {
         this.trailingEntries = trailingEntries;
     }
 
-    // --- on the way ---
+    // --- in transit ---
 
-    /** A piece is being sent; empty ones only ask what the follower has. */
+    /** Called when a chunk is sent. An empty chunk only asks for the follower's progress. */
     void onSent(InstallSnapshot piece, WatchedServer follower) {
         long size = piece.snapshot().sizeBytes();
         if (piece.data().size() == 0 && size > 0) {
@@ -53,7 +56,7 @@ final class SnapshotCounts {
         }
     }
 
-    /** A piece is about to be looked at. */
+    /** Called before a chunk is handled. */
     void onArrived(WatchedServer server, RaftCore core, InstallSnapshot piece) {
         if (piece.term() < core.currentTerm() || piece.snapshot().index() <= core.commitIndex()) {
             coverage.count(Counter.SNAPSHOTS_STALE);
@@ -78,7 +81,7 @@ final class SnapshotCounts {
         }
     }
 
-    /** What is the log like that the snapshot is to stand for? */
+    /** Classifies the log that the received snapshot will replace. */
     private void onReceived(RaftCore core, SnapshotInfo snapshot) {
         if (snapshot.index() <= core.commitIndex()) {
             return;
@@ -94,7 +97,7 @@ final class SnapshotCounts {
         coverage.count(Counter.SNAPSHOTS_ON_MEMBERSHIP, uncommittedMembership ? 1 : 0);
     }
 
-    /** The core wants this done; its entries come after that. */
+    /** Called for a Ready, before its entries are recorded. */
     void onReady(WatchedServer server, Ready ready) {
         if (ready.snapshots().install().isPresent()) {
             coverage.count(Counter.SNAPSHOTS_INSTALLED);
@@ -105,7 +108,7 @@ final class SnapshotCounts {
         server.snapshotStage = server.snapshotStage.ready(cuts);
     }
 
-    /** A snapshot has become durable; if the log is going to be cut for it, that has not happened yet. */
+    /** A snapshot has become durable; any truncation of the log is still to come. */
     void onPublished(WatchedServer server, SnapshotInfo snapshot) {
         boolean willCut = snapshot.index() - trailingEntries > server.log.base();
         server.snapshotStage = willCut ? SnapshotStage.PUBLISHED : SnapshotStage.NONE;

@@ -1,22 +1,22 @@
 package io.balsa.raft.testkit.coverage;
 
-/** How far a server is between a snapshot that is durable and the log that is cut for it. */
+/** The stages between a snapshot becoming durable and the truncation of the log. */
 enum SnapshotStage {
     /** There is no such snapshot. */
     NONE,
-    /** It is durable, and the core does not know. */
+    /** The snapshot is durable, and the core has not been notified. */
     PUBLISHED,
-    /** The core knows. */
+    /** The core has been notified. */
     TOLD,
-    /** The core wants the log to be cut. */
+    /** The core has requested the truncation. */
     DEMANDED;
 
-    /** The core is told. */
+    /** The stage after the core is notified. */
     SnapshotStage told() {
         return this == PUBLISHED ? TOLD : this;
     }
 
-    /** The core, if it knows of the snapshot, says whether the log is to be cut now. */
+    /** The stage after a Ready, which may request the truncation. */
     SnapshotStage ready(boolean cuts) {
         if (this != TOLD) {
             return this;

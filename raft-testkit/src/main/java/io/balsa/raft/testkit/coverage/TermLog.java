@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The terms of a log's entries: index and term name an entry. Where a snapshot stands for the beginning of the log, the
- * committed log tells them.
+ * The terms of a log's entries; index and term identify an entry. The terms of a prefix covered by a snapshot come from
+ * the committed log.
  */
 final class TermLog {
 
@@ -15,17 +15,17 @@ final class TermLog {
     private int base;
     private int last;
 
-    /** The log of what is committed. */
+    /** Creates the committed log. */
     TermLog() {
         canon = Optional.empty();
     }
 
-    /** A log whose beginning a snapshot may stand for. */
+    /** Creates a server's log, whose prefix a snapshot may replace. */
     TermLog(TermLog canon) {
         this.canon = Optional.of(canon);
     }
 
-    /** After this index the log begins. */
+    /** The index after which the log begins. */
     int base() {
         return base;
     }
@@ -42,7 +42,7 @@ final class TermLog {
         return index <= base && canon.isPresent() ? canon.get().termAt(index) : terms[(int) index - 1];
     }
 
-    /** Adds entries in the place of those from the first on; what they do not reach is dropped. */
+    /** Appends entries, truncating the log at their first index. */
     void append(EntryRun run) {
         append((int) run.firstIndex(), run.count(), run.term());
     }
@@ -56,7 +56,7 @@ final class TermLog {
         base = Math.min(base, last);
     }
 
-    /** Entries up to this index are gone; a snapshot stands for them. If the log does not reach it, all of it is gone. */
+    /** Drops the entries up to this index, which a snapshot covers. A shorter log is dropped entirely. */
     void beginAfter(long index) {
         base = (int) index;
         last = Math.max(last, base);

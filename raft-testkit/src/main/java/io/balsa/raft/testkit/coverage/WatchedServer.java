@@ -18,7 +18,7 @@ import java.util.Optional;
 /** What {@link CoverageWatch} remembers of one server. */
 final class WatchedServer {
 
-    /** What a Ready wanted to be written, and when. */
+    /** The writes of a Ready, and the time at which they were requested. */
     record Write(long number, long nanos, boolean hasState, Optional<SnapshotInfo> install, List<EntryRun> runs) {}
 
     final NodeId id;
@@ -27,15 +27,14 @@ final class WatchedServer {
     final MembershipRows memberships; // in its log
     final Deque<Write> unsynced = new ArrayDeque<>();
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
-    final Deque<Counter> preVotes =
-            new ArrayDeque<>(); // what a refusal of each that is not yet answered would count as
+    final Deque<Counter> preVotes = new ArrayDeque<>(); // for each unanswered pre-vote, the counter for its refusal
     int statesWritten; // since the last sync
     int lives;
     RaftRole role = RaftRole.FOLLOWER;
     long term;
-    long candidacy; // the term it is a candidate in; 0 if it is none
+    long candidacy; // the term of its candidacy; 0 if it is not a candidate
     HardState state = HardState.INITIAL;
-    long proposed; // index of the last command it has appended as the leader it is
+    long proposed; // the index of the last command that it appended in its current leadership
     long commitIndex;
     long nowNanos;
     long storeId;
@@ -51,12 +50,12 @@ final class WatchedServer {
         memberships = new MembershipRows(founding);
     }
 
-    /** Whether it has a vote, as far as its log tells. */
+    /** Whether it is a voter according to its log. */
     boolean isVoter() {
         return memberships.latest().membership().isVoter(id);
     }
 
-    /** Takes what was found when it started. */
+    /** Initializes the state from what the server recovered. */
     void begin(StoredState found, List<EntryRun> runs) {
         if (storeId != found.identity().storeId()) {
             storeId = found.identity().storeId();
@@ -79,7 +78,7 @@ final class WatchedServer {
         memberships.append(run);
     }
 
-    /** A snapshot takes the place of the log, or of its beginning. */
+    /** A snapshot replaces the log or a prefix of it. */
     void install(SnapshotInfo snapshot) {
         if (log.termAt(snapshot.index()) != snapshot.last().term()) {
             log.append((int) snapshot.index() + 1, 0, 0);
@@ -88,7 +87,7 @@ final class WatchedServer {
         log.beginAfter(snapshot.index());
     }
 
-    /** Whether something has waited for its disk for so long. */
+    /** Whether a write has waited this long for the disk. */
     boolean waitsForDisk(long nanos) {
         return !unsynced.isEmpty() && nowNanos - unsynced.peek().nanos >= nanos;
     }

@@ -1,6 +1,6 @@
 /**
- * What the simulation has really exercised: counters of what happened inside the nodes, and the least that a sweep must have
- * seen of each. A run that tests nothing must fail. Not exported.
+ * Measures what a simulation exercised: counters of events inside the nodes, and the minimum that a sweep must reach
+ * for each, so that a run that tests nothing fails. Not exported.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.coverage;

@@ -58,7 +58,7 @@ public final class RaftCluster<S extends StateMachine>
 
     private record Server<S>(RaftNode node, S stateMachine, Transport transport) {}
 
-    /** What exists during one test. */
+    /** The state of the cluster during one test. */
     private record Run(LocalNetwork network, Map<Long, MemoryStorage> stores, ClusterClient client) {}
 
     private final List<Long> ids;

@@ -14,17 +14,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search for an order of the operations of one partition.
+ * Searches for a linearization of one partition's operations.
  *
- * <p>Wing and Gong: next in the order comes any operation that was invoked before the first return of those not placed yet;
- * if the model refuses them all, the last choice was wrong. Lowe: a configuration (operations placed, state) that was
- * visited before leads nowhere new.
+ * <p>Following Wing and Gong, the next operation may be any that was invoked before the earliest return among those not
+ * yet placed; if the model rejects them all, the search backtracks. Following Lowe, a configuration (placed operations
+ * and state) is never visited twice.
  *
- * <p>A read that fits is placed at once, for it can stand in no one's way; nothing else is tried then.
+ * <p>A read that fits is placed at once, with no alternatives tried, because it cannot invalidate another operation.
  *
- * <p>Operations of unknown outcome need not be placed, and every one of them doubles the sets of operations placed. So they
- * are placed only where the answered operations alone lead nowhere, the fewest first, and a configuration is passed over
- * already if one was visited that differs in nothing but fewer of them: what is still in hand can only help.
+ * <p>Operations with unknown outcomes are optional, and each one doubles the search space. They are placed only where
+ * the completed operations alone reach a dead end, fewest first. A configuration is skipped if a visited one differs
+ * only in having placed fewer of them, because an unplaced one can only add options.
  */
 final class Search<S, I, O> {
 
@@ -32,29 +32,29 @@ final class Search<S, I, O> {
     private final String partition;
     private final long limit;
     private final List<Operation<I, O>> answered = new ArrayList<>(); // in the order of their invocations
-    private final List<Operation<I, O>> unknown = new ArrayList<>(); // as well
-    private final BitSet reads = new BitSet(); // of those answered
-    private final int[] twins; // for each unknown one, the last before it that asks for the same, or -1
+    private final List<Operation<I, O>> unknown = new ArrayList<>(); // in the same order
+    private final BitSet reads = new BitSet(); // positions in answered
+    private final int[] twins; // for each unknown operation, the previous one with the same input, or -1
 
-    private final BitSet placed = new BitSet(); // of those answered
-    private final Deque<Level> levels = new ArrayDeque<>(); // one for each operation placed, and the first
-    private final Map<Visit<S>, List<BitSet>> visited = new HashMap<>(); // looked up only, never walked through
+    private final BitSet placed = new BitSet(); // positions in answered
+    private final Deque<Level> levels = new ArrayDeque<>(); // one for each placed operation, plus the root
+    private final Map<Visit<S>, List<BitSet>> visited = new HashMap<>(); // never iterated
     private Configuration<S, I, O> deepest;
     private List<Operation<?, ?>> stuck = List.of();
     private int depth;
     private long steps;
 
-    /** How far an order has come. */
+    /** A partial linearization. */
     private record Configuration<S, I, O>(
             S state,
-            BitSet effects, // of the unknown operations, those placed; never changed
+            BitSet effects, // the unknown operations placed; never modified
             @Nullable Configuration<S, I, O> before,
             @Nullable Operation<I, O> last) {}
 
-    /** The answered operations placed, as the first that is not and which after it are, and the state they lead to. */
+    /** The set of placed completed operations, as a prefix length and those beyond it, and the resulting state. */
     private record Visit<S>(int prefix, BitSet others, S state) {}
 
-    /** Of operations in the order of their invocations. */
+    /** Takes the operations in invocation order. */
     Search(Model<S, I, O> model, String partition, List<Operation<I, O>> operations, long limit) {
         this.model = model;
         this.partition = partition;
@@ -99,7 +99,7 @@ final class Search<S, I, O> {
         return new Verdict.Linearizable(steps);
     }
 
-    /** The longest order found: that of all operations, once they are found to be linearizable. */
+    /** The longest order found, which is complete if the operations are linearizable. */
     List<Operation<?, ?>> order() {
         List<Operation<?, ?>> order = new ArrayList<>();
         for (Configuration<S, I, O> at = deepest; at != null && at.last != null; at = at.before) {
@@ -151,8 +151,9 @@ final class Search<S, I, O> {
     /** A set of answered operations placed, and all ways to place one more. */
     private final class Level {
 
-        private final List<Integer> candidates = new ArrayList<>(); // of those answered
-        private final List<Configuration<S, I, O>> configurations = new ArrayList<>(); // more and more effects
+        private final List<Integer> candidates = new ArrayList<>(); // positions in answered
+        private final List<Configuration<S, I, O>> configurations =
+                new ArrayList<>(); // by increasing number of effects
         private long firstReturn = Operation.NEVER;
         private int configuration;
         private int candidate;
@@ -172,7 +173,7 @@ final class Search<S, I, O> {
                     .thenComparing(i -> answered.get(i).end()));
         }
 
-        /** Places an answered operation where none was tried before; null if there is none, or no step left. */
+        /** Places a completed operation in an untried way; null if none is left or the step limit is reached. */
         @Nullable
         Configuration<S, I, O> next() {
             while (configuration < configurations.size() && steps < limit) {
@@ -187,7 +188,7 @@ final class Search<S, I, O> {
                 Operation<I, O> operation = answered.get(chosen);
                 Optional<S> state = operation.output().flatMap(output -> step(from, operation, output));
                 if (state.isPresent() && reads.get(chosen)) {
-                    configuration++; // whatever else could come next can come after the read
+                    configuration++; // any other candidate can also follow the read
                     candidate = 0;
                 }
                 placed.set(chosen);
@@ -204,7 +205,7 @@ final class Search<S, I, O> {
             return model.step(from.state, operation.input(), output);
         }
 
-        /** Lets each operation of unknown outcome take effect that changes anything; of those that are alike, one. */
+        /** Tries each unknown operation that changes the state, but only one of those with equal inputs. */
         private void addEffects(Configuration<S, I, O> from) {
             for (int i = 0; i < unknown.size() && steps < limit; i++) {
                 Operation<I, O> operation = unknown.get(i);

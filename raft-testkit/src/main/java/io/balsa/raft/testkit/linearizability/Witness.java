@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An order that somebody claims for the operations of one partition. If it agrees with real time and the model gives the
- * same answers in it, the operations are linearizable: the definition asks for no more.
+ * A proposed order of one partition's operations. If it agrees with real time and the model returns the same responses
+ * in that order, the operations are linearizable by definition.
  */
 final class Witness<I, O> {
 
-    private final List<Operation<I, O>> order; // of unknown outcome are those that are said to have taken effect
+    private final List<Operation<I, O>> order; // includes the unknown operations that are claimed to have taken effect
     private final boolean whole;
 
-    /** The order of the guesses. */
+    /** Orders the operations by their hints. */
     Witness(List<Operation<I, O>> operations) {
         order = operations.stream()
                 .filter(operation -> operation.guess() != Operation.NEVER)
@@ -28,12 +28,12 @@ final class Witness<I, O> {
         return order.size();
     }
 
-    /** Whether it has a place for all that were answered, agrees with real time, and explains all answers. */
+    /** Whether the order includes all completed operations, agrees with real time, and yields their responses. */
     boolean explains(Model<?, I, O> model) {
         return whole && agreesWithRealTime() && isOf(model);
     }
 
-    /** What has returned stands before all that is invoked later. */
+    /** An operation that has returned must precede all that are invoked later. */
     private boolean agreesWithRealTime() {
         long lastBegin = Long.MIN_VALUE;
         for (Operation<I, O> operation : order) {

@@ -15,7 +15,10 @@ final class AcknowledgedTail {
         this.view = view;
     }
 
-    /** {@link StartRules} has decided whether a loss across the restart is excused; what survived still binds. */
+    /**
+     * {@link StartRules} has already decided whether a loss across the restart is allowed. The surviving entries must
+     * still be kept.
+     */
     void onStart() {
         if (!view.log.has(index, hash)) {
             index = 0;

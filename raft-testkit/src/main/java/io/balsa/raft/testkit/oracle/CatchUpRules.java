@@ -13,14 +13,16 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A leader gives a vote only to a member that has caught up (section 4.2.1): one that has learned before, and has on its disk
- * at least what the leader's log had when it came to lead. What it needs to commit anything is not in the hands of a newcomer
- * that lacks the log (L6). What a member has lost since is held against the leader from when it was told.
+ * Checks that a leader promotes only members that have caught up (section 4.2.1). The member must have been a learner,
+ * and must have on disk at least the log that the leader had when it was elected. Commits then never depend on a
+ * newcomer that lacks the log (L6). If the member has lost entries since, that counts only once the leader has been
+ * notified.
  */
 final class CatchUpRules {
 
     private final ServerView leader;
-    private final Map<NodeId, Long> acknowledged = new HashMap<>(); // and not taken back; looked up only
+    private final Map<NodeId, Long> acknowledged =
+            new HashMap<>(); // excludes retracted acknowledgements; never iterated
 
     CatchUpRules(ServerView leader) {
         this.leader = leader;
@@ -39,12 +41,12 @@ final class CatchUpRules {
         }
     }
 
-    /** It leads a new term, and has heard nothing in it. */
+    /** Resets the state when the server becomes leader of a new term. */
     void clear() {
         acknowledged.clear();
     }
 
-    /** What it has appended as the leader. */
+    /** Checks the entries that the server appended as leader. */
     void onAppended(Ready ready, Function<NodeId, ServerView> views) {
         for (EntryRun run : ready.entries()) {
             if (run.kind() == EntryKind.MEMBERSHIP && run.term() == ready.term()) {
@@ -64,7 +66,7 @@ final class CatchUpRules {
             }
             ServerView voter = views.apply(id);
             long needed = endBeforeTerm(index);
-            boolean hasAnotherStore = after.storeOf(id) != voter.store().id; // and the leader does not know yet
+            boolean hasAnotherStore = after.storeOf(id) != voter.store().id; // the leader does not know this yet
             boolean hasLostUntold = voter.store().isMending() && acknowledged.getOrDefault(id, 0L) >= needed;
             boolean isExcused = hasAnotherStore || hasLostUntold;
             if (!before.contains(id) || (!isExcused && voter.store().last() < needed)) {
@@ -76,7 +78,7 @@ final class CatchUpRules {
         }
     }
 
-    /** Where the leader's log ended when it came to lead, as far as it still has that. */
+    /** The end of the leader's log at its election, as far as the log still shows it. */
     private long endBeforeTerm(long index) {
         long term = leader.log.termAt(index);
         long last = index;

@@ -8,9 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Which entries a server is going to acknowledge when they are on its disk: those that its log had when its core wanted it
- * said. What was replaced since, by a write that the same sync makes durable, must not be acknowledged any more (D3), even if
- * there is nobody left whom it could mislead.
+ * Tracks the entries that each pending acknowledgement refers to: those in the log when the core produced the reply. If
+ * a write in the same sync has replaced them since, the reply must not be sent (D3), even if it could no longer mislead
+ * any leader.
  */
 final class Claims {
 
@@ -21,7 +21,7 @@ final class Claims {
         }
     }
 
-    private static final int REMEMBERED = 1 << 8; // of those that were dropped, nobody hears
+    private static final int REMEMBERED = 1 << 8; // bounded, because dropped replies are not reported
 
     private final Deque<Claim> claims = new ArrayDeque<>();
 
@@ -29,7 +29,7 @@ final class Claims {
         claims.clear();
     }
 
-    /** The core wants this done; the log has what it appends. */
+    /** Records the replies of a Ready. The log already includes its entries. */
     void onReady(Ready ready, LogMirror log) {
         for (AfterSync message : ready.messagesAfterSync()) {
             if (message instanceof AppendEntriesAccepted reply && reply.matchIndex() <= log.last()) {
@@ -41,7 +41,7 @@ final class Claims {
         }
     }
 
-    /** It leaves the server now. */
+    /** Checks a reply as it is sent. */
     void requireTrue(AppendEntriesAccepted reply, StoreView store) {
         for (Claim claim : claims) {
             if (claim.isOf(reply)) {

@@ -3,10 +3,10 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Ready;
 
-/** What a server may take for committed (S6, S7, S8), and what follows from that for all. */
+/** Checks which entries a server may consider committed (S6, S7, S8), and the consequences for the other servers. */
 final class CommitRules {
 
-    /** The membership that was in effect at a server before it wanted something done, and where it stood. */
+    /** The membership in effect at a server before a Ready, and its log index. */
     record Before(Electorate electorate, long index) {}
 
     private final CommittedLog canon;
@@ -42,8 +42,9 @@ final class CommitRules {
     }
 
     /**
-     * Of the membership in effect when it was committed: if another one was appended meanwhile, that may have been before or
-     * after, but the one before must have been committed by its own quorum first (M2).
+     * Requires a quorum of the membership in effect at the commit. If the same Ready appended a new membership, the
+     * commit may have come before or after it, but the previous membership must first have been committed by its own
+     * quorum (M2).
      */
     private Electorate requireQuorum(ServerView leader, long last, Before before) {
         Electorate now = leader.electorate();

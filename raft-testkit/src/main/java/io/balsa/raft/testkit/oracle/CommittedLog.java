@@ -5,23 +5,23 @@ import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Arrays;
 
 /**
- * What is committed: at each index the entry that was first seen committed there, and in which term. No server knows as
- * much. Both the terms of entries and the terms they were committed in never decrease.
+ * The cluster-wide committed log: for each index, the entry first seen committed there and the term in which it was
+ * committed. Neither the entry terms nor the commit terms ever decrease.
  */
 final class CommittedLog {
 
     private long[] terms = new long[64];
     private long[] hashes = new long[64];
     private long[] commitTerms = new long[64];
-    private long[] results = new long[64]; // of the commands, 0 if none was seen
-    private int[] lastCommands = new int[64]; // where the last command up to here stands
+    private long[] results = new long[64]; // hashes of command results; 0 if none was seen
+    private int[] lastCommands = new int[64]; // by index: the last command at or before it
     private final MembershipRows memberships;
     private long forcedIndex; // 0 if there is none
     private int size;
     private int startOfLastTerm = 1;
     private int startOfLastCommitTerm = 1;
 
-    /** Nothing is committed yet, in a cluster that was founded so. */
+    /** Creates an empty log for a cluster with this initial membership. */
     CommittedLog(Membership founding) {
         memberships = new MembershipRows(founding);
     }
@@ -62,7 +62,7 @@ final class CommittedLog {
         return index == 0 ? 0 : hashes[(int) index - 1];
     }
 
-    /** Where the last command stands that is not above this index; 0 if there is none. */
+    /** The index of the last command at or before this index; 0 if there is none. */
     long lastCommandUpTo(long index) {
         return index == 0 ? 0 : lastCommands[(int) index - 1];
     }
@@ -78,8 +78,8 @@ final class CommittedLog {
     }
 
     /**
-     * What a snapshot covers is committed (S6), and the membership that it names is the one as of its end: not a later one,
-     * and not the one that a server happens to have (M8).
+     * Checks that a snapshot covers only committed entries (S6), and that its membership is the one as of its last
+     * index, not a later one or the server's current one (M8).
      */
     void requireSnapshot(SnapshotInfo snapshot, String whose) {
         if (snapshot.index() > size
@@ -123,7 +123,7 @@ final class CommittedLog {
         }
     }
 
-    /** Up to where a leader of this term must have it, because it was committed in an earlier one (S4). */
+    /** The last index committed in an earlier term, which a leader of this term must have (S4). */
     long committedBefore(long term) {
         if (size == 0 || term > commitTerms[size - 1]) {
             return size;
@@ -145,8 +145,8 @@ final class CommittedLog {
     }
 
     /**
-     * Up to where whoever has an entry of this term must have it: what that term's leader had from the beginning, because
-     * an earlier leader had committed it, or found there and committed itself (S10).
+     * The index up to which any log with an entry of this term must match. It covers the entries that the term's leader
+     * inherited and that an earlier leader, or this leader itself, committed (S10).
      */
     long heldByAllOf(long term) {
         if (size == 0 || term > commitTerms[size - 1]) {
@@ -168,7 +168,7 @@ final class CommittedLog {
         return low;
     }
 
-    /** Whether a state machine may answer so to the command at this index; from now on none may answer otherwise. */
+    /** Whether this result matches those seen for the command at this index. The first result is recorded. */
     boolean agreeOnResult(long index, long hash) {
         int at = (int) index - 1;
         long notZero = hash == 0 ? 1 : hash;

@@ -4,12 +4,12 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.core.RaftCore;
 
 /**
- * What a core says of itself when it has said what it wants done, besides that.
+ * The state of a core after it has produced a Ready.
  *
- * @param membership the one in effect
- * @param membershipIndex where in the log that stands
- * @param baseIndex after which index the log begins
- * @param durableIndex up to where it believes to have its log on its disk
+ * @param membership the membership in effect
+ * @param membershipIndex the log index of that membership
+ * @param baseIndex the index after which the log begins
+ * @param durableIndex the last index that the core considers durable
  */
 record CoreFacts(Membership membership, long membershipIndex, long baseIndex, long durableIndex) {
 

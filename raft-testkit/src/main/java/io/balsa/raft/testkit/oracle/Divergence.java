@@ -8,19 +8,19 @@ public final class Divergence extends Violation {
     private final long index;
     private final String command;
 
-    /** They disagree about the command at this index. */
+    /** Reports a disagreement about the command at this index. */
     public Divergence(long index, String command, String how) {
         super("S5", "state machines diverge at index " + index + ", command " + command + ": " + how);
         this.index = index;
         this.command = command;
     }
 
-    /** Where in the log the command stands. */
+    /** The log index of the command. */
     public long index() {
         return index;
     }
 
-    /** The command, in words. */
+    /** A description of the command. */
     public String command() {
         return command;
     }

@@ -8,9 +8,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Whether servers can elect one among them by what their disks hold: it has a vote in its own latest membership, and so many
- * of that have logs that are no better than its own. A learner's log may be the best of all, and then those who need its vote
- * for a membership that is not committed yet must wait for somebody else who has as much.
+ * Decides from their disks whether a set of servers can elect a leader. A candidate must be a voter in its own latest
+ * membership, and a quorum of that membership must have logs no more up-to-date than its own.
+ *
+ * <p>A learner may have the most up-to-date log. Candidates that need its vote in an uncommitted membership must then
+ * wait for another server with an equally recent log.
  */
 final class Electability {
 

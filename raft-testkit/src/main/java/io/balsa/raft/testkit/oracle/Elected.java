@@ -3,12 +3,11 @@ package io.balsa.raft.testkit.oracle;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Who led which term (S1, S4). */
+/** Records and checks the leader of each term (S1, S4). */
 final class Elected {
 
     private final CommittedLog canon;
-    private final Map<Long, StoreView> leaders =
-            new HashMap<>(); // by term, with the store that each had; looked up only
+    private final Map<Long, StoreView> leaders = new HashMap<>(); // by term, with the leader's store; never iterated
 
     Elected(CommittedLog canon) {
         this.canon = canon;
@@ -23,7 +22,7 @@ final class Elected {
         return leader != null && leader.server.equals(view.id);
     }
 
-    /** A server has become leader, by the membership that is in effect there. */
+    /** Checks a new leader against the membership in effect on it. */
     void onLeader(ServerView view, long term) {
         StoreView other = leaders.putIfAbsent(term, view.store());
         if (other != null && !other.equals(view.store())) {

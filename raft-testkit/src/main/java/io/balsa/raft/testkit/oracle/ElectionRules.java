@@ -22,11 +22,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows, for one server in one life, the rules that keep elections from disturbing a cluster and from never ending, and
- * compares what the server does with them: a cluster that breaks them is slow to elect, or deposes healthy leaders, but
- * elects in the end, so that a bound on the time alone would hardly ever show it. They are those of figure 3.1 for the
- * election timer, of sections 4.2.3 and 9.6 for who must not be listened to, of 3.10 for who begins at once, and of 6.4.1
- * for who is bound to a leader.
+ * Checks one incarnation of a server against the rules that keep elections from being disruptive or endless. A cluster
+ * that breaks them elects slowly or deposes healthy leaders, but does elect eventually, so a time limit alone would
+ * rarely catch it.
+ *
+ * <p>The rules are those of figure 3.1 (the election timer), sections 4.2.3 and 9.6 (ignoring disruptive candidates),
+ * section 3.10 (campaigning at once on a transfer) and section 6.4.1 (leases).
  */
 final class ElectionRules {
 
@@ -34,7 +35,7 @@ final class ElectionRules {
     private record Grantable(NodeId asker, long term) {}
 
     private static final int REMEMBERED = 64;
-    private static final int MOST_WAITS = 3; // for those with a higher priority, an election timeout each
+    private static final int MOST_WAITS = 3; // extra election timeouts, one for each voter with a higher priority
 
     private final ServerView view;
     private final NodeId self;
@@ -45,12 +46,12 @@ final class ElectionRules {
     private int prioritiesAbove;
     private boolean timeIsKnown;
     private long nowNanos;
-    private long heardNanos; // when a leader was heard
-    private boolean leaderGone; // as it was told since
-    private long latestDeadlineNanos; // when the election timer of a follower runs out at the latest
+    private long heardNanos; // the last contact with a leader
+    private boolean leaderGone; // the leader was reported gone since that contact
+    private long latestDeadlineNanos; // the latest time at which a follower's election timer may expire
     private long longestWait; // before the last step
-    private @Nullable Message stepped; // and not looked at yet
-    private boolean timePassed; // was what was stepped last
+    private @Nullable Message stepped; // the last message stepped, not yet checked
+    private boolean timePassed; // whether the last input was TimePassed
     private RaftRole roleBefore = RaftRole.FOLLOWER;
     private long termBefore;
     private boolean mustKeepTerm;
@@ -64,7 +65,7 @@ final class ElectionRules {
         fitness = new Fitness(view, limits);
     }
 
-    /** This is about to happen; what happened before is over. */
+    /** Called before each step, when the previous step is complete. */
     void onStep(RaftCore core, Input input) {
         look(core);
         longestWait = longestWait(core);
@@ -97,12 +98,12 @@ final class ElectionRules {
         latestDeadlineNanos += postponed;
     }
 
-    /** The core wants this done. */
+    /** Checks a Ready. */
     void onReady(Ready ready) {
         fitness.onReady(ready);
     }
 
-    /** The timer of a follower runs for twice the election timeout at most, and one more for each higher priority. */
+    /** A follower's timer runs for at most twice the election timeout, plus one timeout for each higher priority. */
     @SuppressWarnings("ReferenceEquality") // an equal membership is only evaluated again
     private long longestWait(RaftCore core) {
         if (ranked != core.membership()) {
@@ -154,7 +155,7 @@ final class ElectionRules {
                 && (leader.get().equals(self) || (!leaderGone && nowNanos - heardNanos < limits.timeout()));
     }
 
-    /** What has the last step come to? */
+    /** Checks the outcome of the last step. */
     void look(RaftCore core) {
         Message message = stepped;
         stepped = null;
@@ -173,14 +174,13 @@ final class ElectionRules {
         if (!followed) {
             latestDeadlineNanos = latest;
         } else if (granted && latest - latestDeadlineNanos > 0) {
-            // Who is asked once more, and has more in its log by now, refuses: its timer runs on as it was set, which
-            // may
-            // have been when more voters had a higher priority.
+            // A repeated request is refused if the log has grown since. The timer then keeps its
+            // deadline, which may date from when more voters had a higher priority.
             latestDeadlineNanos = latest;
         } else if (timePassed
                 && (!fitness.isOpen(core) || core.awaitsElectionTurn())
                 && latest - latestDeadlineNanos > 0) {
-            latestDeadlineNanos = latest; // it may have waited in vain, and waits on
+            latestDeadlineNanos = latest; // its wait may have expired, and it keeps waiting
         }
         if (core.role() == RaftRole.FOLLOWER && timeIsKnown && view.readsAsked.isEmpty() && !core.isQuiescent()) {
             lookAtTimer(core, message, granted);
@@ -194,7 +194,7 @@ final class ElectionRules {
         mustKeepTerm = false;
         boolean isOld = message != null && message.term() < termBefore;
         boolean ofAnyTerm = message instanceof PreVote || message instanceof PreVoteReply;
-        boolean givesUp = message instanceof RequestVoteReply reply // it is no member any more, whatever the term
+        boolean givesUp = message instanceof RequestVoteReply reply // it has been removed, whatever the term
                 && reply.removedAt() > 0
                 && roleBefore == RaftRole.CANDIDATE;
         if (isOld && !ofAnyTerm && !givesUp && core.role() != roleBefore) {
@@ -203,7 +203,7 @@ final class ElectionRules {
         }
     }
 
-    /** Who is asked to take over begins at once, and asks nobody whether it may. */
+    /** The target of a transfer must campaign at once, without a pre-vote. */
     private void lookAtTransfer(RaftCore core, @Nullable Message message) {
         boolean hasBegun = core.role() == RaftRole.CANDIDATE && core.currentTerm() == termBefore + 1;
         if (mustBegin && !hasBegun) {
@@ -213,8 +213,8 @@ final class ElectionRules {
     }
 
     /**
-     * A leader stays one until it hears of a later term, or it is committed that it has no vote, or, when it looks at the
-     * clock, it misses a quorum or its own disk (L5); and that disk it must miss (L6).
+     * A leader steps down only on seeing a later term, on committing its own removal or demotion, or when a timer finds
+     * its quorum lost or its disk stalled (L5). With a stalled disk it must step down (L6).
      */
     private void lookAtOffice(RaftCore core) {
         if (roleBefore != RaftRole.LEADER || core.currentTerm() != termBefore) {
@@ -241,7 +241,7 @@ final class ElectionRules {
         }
     }
 
-    /** It is about to say this. */
+    /** Checks a message that is about to be sent. */
     void onSent(Message message) {
         if (message instanceof PreVoteReply reply
                 && reply.granted()

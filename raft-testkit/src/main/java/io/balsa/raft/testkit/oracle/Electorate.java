@@ -7,15 +7,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A membership, as the servers that have a say in it, each with the store that its vote counts from.
+ * The voters of a membership, each paired with the store from which its vote counts.
  *
- * <p>What counts is what that store has promised. A store that was lost speaks for what it held when it was lost: its server
- * has forgotten that, but is not counted any more by whoever knows this membership, so nobody can be elected against it. Where
- * the membership does not know the store, the present one counts.
+ * <p>A lost store still counts for what it held when it was lost. Its server has forgotten that data, but servers that
+ * know this membership no longer count its vote, so it cannot help elect a leader that lacks the data. If the
+ * membership records no store id, the current store counts.
  */
 final class Electorate {
 
-    /** A member, and the store that the membership knows it by; 0 if none. */
+    /** A member and the store id that the membership records for it; 0 if none. */
     record Seat(ServerView server, long store) {
 
         boolean holds(long index, long hash) {
@@ -54,17 +54,20 @@ final class Electorate {
         return new Seat(server, membership.storeOf(server.id));
     }
 
-    /** Whether the stores of a quorum have this: a majority, in the joint phase of each half (section 4.3). */
+    /**
+     * Whether a quorum of stores holds this entry: a majority, or in the joint phase a majority of each half (section
+     * 4.3).
+     */
     boolean isDurable(long index, long hash) {
         return isQuorum(seat -> seat.holds(index, hash));
     }
 
-    /** Whether a quorum has voted so. */
+    /** Whether a quorum voted for this candidate in this term. */
     boolean isElected(NodeId candidate, long term) {
         return isQuorum(seat -> seat.votedFor(candidate, term));
     }
 
-    /** Which invariant is broken by who took these for a quorum. */
+    /** The invariant that a leader violates by committing this entry without a quorum. */
     String brokenByCommitOf(ServerView leader, long index, long hash) {
         boolean alone = !isVoter(leader)
                 && leader.store().holds(index, hash)
@@ -72,7 +75,7 @@ final class Electorate {
         return alone ? "M6" : brokenBy(seat -> seat.holds(index, hash), "S7");
     }
 
-    /** Which invariant is broken by who took these votes for those of a quorum. */
+    /** The invariant that a candidate violates by winning this term without a quorum. */
     String brokenByElectionOf(NodeId candidate, long term) {
         return brokenBy(seat -> seat.votedFor(candidate, term), "S1");
     }

@@ -4,8 +4,8 @@ import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 
 /**
- * A hash for each entry of a run: of term, kind and payload, so that it is the same however entries are put into runs. Made
- * once for a run, because a payload is read byte by byte.
+ * Hashes the term, kind and payload of each entry, independently of how entries are grouped into runs. The hashes are
+ * computed once per run, because payloads are read byte by byte.
  */
 final class EntryHashes {
 
@@ -26,7 +26,7 @@ final class EntryHashes {
         return hashes;
     }
 
-    /** Of one entry only. */
+    /** The hash of a single entry. */
     static long of(EntryRun run, long index) {
         ByteBuffer payload = run.payload(index);
         return hash(mix(run.term(), run.kind().code()), payload, 0, payload.limit());

@@ -12,9 +12,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Whether a server, in one life, is fit to ask for an election, and free to vote in one: a leader's lease may bind it, its
- * disk may be slow, it may have forgotten what it voted, and it may have been told that it is no member any more. Of who is
- * not fit, no rule says when its election timer runs out.
+ * Tracks whether one incarnation of a server may campaign and vote. It may be bound by a leader's lease, have a slow
+ * disk, have lost its vote record, or have learned of its removal. No rule limits the election timer of a server that
+ * may not campaign.
  */
 final class Fitness {
 
@@ -26,12 +26,12 @@ final class Fitness {
     private final Limits limits;
     private final Deque<Given> unfinished = new ArrayDeque<>();
     private long nowNanos;
-    private long heardNanos; // when a leader was heard, or else when the server has started, at the latest
-    private long surelyHeardNanos; // the same, at the earliest
+    private long heardNanos; // upper bound on the last leader contact, or else on the start time
+    private long surelyHeardNanos; // lower bound on the same time
     private boolean isRemoved;
-    private boolean isWhole; // has all that its disk had, or a leader's word that it was not needed
+    private boolean isWhole; // it has all its durable entries, or a leader confirmed that the lost ones are not needed
     private boolean isFull;
-    private long handedOverNanos; // when a transfer was last under way
+    private long handedOverNanos; // when a leadership transfer was last in progress
     private boolean handsOver;
 
     Fitness(ServerView view, Limits limits) {
@@ -40,7 +40,7 @@ final class Fitness {
         this.limits = limits;
     }
 
-    /** The server has just started, not before that time. */
+    /** Records a start that happened between {@code earliestNanos} and {@code nanos}. */
     void begin(long nanos, long earliestNanos) {
         nowNanos = nanos;
         heardNanos = nanos;
@@ -73,7 +73,7 @@ final class Fitness {
         }
     }
 
-    /** It is told that a membership is committed there that lacks it. */
+    /** Records a notice that a membership without this server was committed at this index. */
     private void hear(RaftCore core, long removedAt) {
         isRemoved |= removedAt > 0 && removedAt >= core.membershipIndex();
     }
@@ -88,7 +88,7 @@ final class Fitness {
         return !unfinished.isEmpty() && nowNanos - unfinished.peek().nanos >= limits.sync();
     }
 
-    /** Whether it has less than its disk once had, as damage took the rest and nobody has given it back in this life. */
+    /** Whether it lost durable entries to corruption and has not been repaired in this incarnation. */
     boolean isMending(RaftCore core) {
         LogPosition last = new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
         isWhole |= last.isAtLeastAsUpToDateAs(view.promised);
@@ -108,17 +108,17 @@ final class Fitness {
         return !membership.isJoint() && membership.voters().size() == 1 && membership.isVoter(core.self());
     }
 
-    /** Whether, for sure, a leader may read on the strength of what this server has answered. */
+    /** Whether a leader's lease certainly still rests on this server's replies. */
     boolean isBound(RaftCore core) {
         return isBoundSince(surelyHeardNanos) && !isOnlyVoter(core);
     }
 
-    /** The only voter may still be bound to who led when there were others. */
+    /** Even a sole voter may still be bound to the leader of an earlier, larger membership. */
     private boolean isBoundSince(long nanos) {
         return limits.lease() > 0 && nowNanos - nanos < limits.timeout();
     }
 
-    /** Whether it may take over, if the leader wants it to. */
+    /** Whether it may accept a leadership transfer. */
     boolean mayTakeOver(RaftCore core) {
         return isSound(core) && !isFull;
     }
@@ -127,12 +127,12 @@ final class Fitness {
         return core.membership().isVoter(self) && !isForgetful(core) && !isMending(core) && !hasSlowDisk();
     }
 
-    /** Whether it must ask for an election when its timer runs out. */
+    /** Whether it must campaign when its timer expires. */
     boolean isOpen(RaftCore core) {
         return isSound(core) && (!isFull || isOnlyVoter(core)) && !isRemoved && !isBoundSince(heardNanos);
     }
 
-    /** Whether the core has another reason than its election timer to look up at this time. */
+    /** Whether the core has a deadline at this time other than its election timer. */
     boolean hasDeadlineAt(long nanos) {
         boolean waitsForSuccessor = handsOver && nowNanos - handedOverNanos < 4 * limits.timeout();
         return waitsForSuccessor || (!unfinished.isEmpty() && nanos == unfinished.peek().nanos + limits.sync());

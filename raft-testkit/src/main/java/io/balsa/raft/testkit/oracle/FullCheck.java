@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.RaftRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold between any two servers, and between each of them and what is committed. */
+/** The invariants between any two servers, and between each server and the committed log. */
 final class FullCheck {
 
     private final List<ServerView> servers;
@@ -16,7 +16,10 @@ final class FullCheck {
         this.canon = canon;
     }
 
-    /** More is committed, by the leader of this term. Old leaders may do so late: leaders of later terms have it (S4). */
+    /**
+     * Records a commit by the leader of this term. An old leader may commit late, since later leaders have the entries
+     * (S4).
+     */
     void onCommitted(Electorate by, long term) {
         committedBy = by;
         for (ServerView view : servers) {

@@ -4,17 +4,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every entry that any log has ever had, as the hash of the log up to it. Log matching (S3) says that index and term decide
- * it; almost always one term is known for an index.
+ * The prefix hash of every entry that any log has ever held. By log matching (S3), index and term determine that hash.
+ * Most indexes only ever see one term.
  */
 final class KnownEntries {
 
     private long[] terms = new long[64];
     private long[] hashes = new long[64];
     private long[] @Nullable [] others =
-            new long[64][]; // term, hash, term, hash, … of the second term and those after it
+            new long[64][]; // by index: pairs of term and hash, for all terms but the first
 
-    /** Whether a log that has an entry of this term here may have this hash; from now on no other may. */
+    /** Whether this hash matches the one known for this index and term. The first hash is recorded. */
     boolean agree(long index, long term, long hash) {
         int at = (int) index - 1;
         reserve(at + 1);
@@ -29,7 +29,7 @@ final class KnownEntries {
         return agreeAmongOthers(at, term, hash);
     }
 
-    /** Whether a log has ever had this. */
+    /** Whether any log has ever held this entry. */
     boolean has(long index, long term, long hash) {
         int at = (int) index - 1;
         if (at < 0 || at >= terms.length) {

@@ -20,21 +20,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a leader has on its way, reckoned from what it sends and hears, against what its settings allow (A3). Where the
- * outside cannot know whether the leader has given something up, it is not counted.
+ * Checks a leader's in-flight entries against its configured limits (A3), using only the messages that it sends and
+ * receives. Entries that the leader may have given up on are not counted.
  */
 final class LeaderWindows {
 
-    /** Entries up to an index, as large as this. */
+    /** A batch of in-flight entries: its last index and its size. */
     private record Part(long lastIndex, long bytes) {}
 
-    /** Parts in the order of the log. */
+    /** In-flight batches, in log order. */
     private static final class Window {
         private final Deque<Part> parts = new ArrayDeque<>();
         private long bytes;
         private long free; // everything up to here has arrived
 
-        /** What was sent and acknowledged before the leader's core was asked what it wants is not on its way. */
+        /** Adds a batch, unless it was acknowledged before the Ready was taken. */
         void add(long lastIndex, long size) {
             if (lastIndex > free) {
                 parts.add(new Part(lastIndex, size));
@@ -49,7 +49,7 @@ final class LeaderWindows {
             }
         }
 
-        /** What is sent again takes the place of what was sent before. */
+        /** Drops the batches that a retransmission replaces. */
         void dropAfter(long index) {
             Iterator<Part> fromEnd = parts.descendingIterator();
             while (fromEnd.hasNext()) {
@@ -62,7 +62,7 @@ final class LeaderWindows {
             }
         }
 
-        /** Nothing is on its way any more, for all that is known. */
+        /** Assumes that nothing is in flight any more. */
         void forget() {
             parts.clear();
             bytes = 0;
@@ -75,10 +75,10 @@ final class LeaderWindows {
     }
 
     private final Optional<RaftConfig> config;
-    private final List<Window> followers = new ArrayList<>(); // by number
+    private final List<Window> followers = new ArrayList<>(); // by server number
     private final Window uncommitted = new Window();
     private Membership members;
-    private long term; // 0 when it does not lead
+    private long term; // 0 unless it is leader
 
     LeaderWindows(Optional<RaftConfig> config, Membership founding) {
         this.config = config;
@@ -114,7 +114,7 @@ final class LeaderWindows {
         }
     }
 
-    /** The leader's core wants this done, in this membership. Of who is no member, nothing is known for long. */
+    /** Checks a leader's Ready under this membership. The windows of non-members are discarded. */
     void onReady(NodeId id, Ready ready, Membership membership) {
         if (config.isEmpty()) {
             return;
@@ -143,7 +143,7 @@ final class LeaderWindows {
         }
     }
 
-    /** Whoever is new is told everything from the beginning. */
+    /** Drops the windows of non-members: replication starts over if they are added again. */
     private void forgetStrangers(Membership membership) {
         for (int number = 1; number < followers.size(); number++) {
             NodeId follower = NodeId.of(number);

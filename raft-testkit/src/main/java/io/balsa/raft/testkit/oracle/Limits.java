@@ -3,12 +3,12 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.RaftConfig;
 
 /**
- * The times that servers keep, in nanoseconds, as their settings have them.
+ * The configured time limits, in nanoseconds.
  *
- * @param timeout the shortest election timeout
- * @param checkQuorum whether those who hear a leader ignore candidates
- * @param lease for how long a leader may read from the time it asked; 0 if there are no leases
- * @param sync how long a write may wait for the disk before that is found to be slow
+ * @param timeout the minimum election timeout
+ * @param checkQuorum whether servers in contact with a leader ignore candidates
+ * @param lease the duration of a lease from the sending of its heartbeat; 0 without leases
+ * @param sync how long a write may wait before the disk counts as slow
  */
 record Limits(long timeout, boolean checkQuorum, long lease, long sync) {
 

@@ -6,9 +6,9 @@ import io.balsa.raft.storage.LogPosition;
 import java.util.Arrays;
 
 /**
- * A log as terms and a chain of hashes: two logs that have the same hash at an index have the same entries up to it, so
- * that comparing logs is comparing two numbers. Where a snapshot stands for the beginning of the log, that is committed, and
- * so the committed log tells its terms and hashes.
+ * A log reduced to terms and a hash chain. Two logs with the same hash at an index have the same entries up to it, so
+ * comparing logs takes one comparison. The terms and hashes of a prefix covered by a snapshot come from the committed
+ * log.
  */
 final class LogMirror {
 
@@ -27,7 +27,7 @@ final class LogMirror {
         memberships.beginWith(known);
     }
 
-    /** Up to here a snapshot stands for the log. */
+    /** The last index that a snapshot has replaced. */
     long base() {
         return base;
     }
@@ -53,7 +53,7 @@ final class LogMirror {
         return index <= base ? canon.hashAt(index) : hashes[(int) index - 1];
     }
 
-    /** Whether a state machine, or the table of sessions, has something to do there, and an answer to give. */
+    /** Whether the entry produces a result from the state machine or the session table. */
     boolean isCommand(long index) {
         return commands[(int) index - 1];
     }
@@ -62,12 +62,11 @@ final class LogMirror {
         return index <= last && hashAt(index) == hash;
     }
 
-    /** Whether what is committed up to this index is in it. */
+    /** Whether this log matches the committed log up to this index. */
     boolean hasCommitted(long index) {
         return has(index, canon.hashAt(index));
     }
 
-    /** Whether the two are the same. */
     boolean isSameAs(LogMirror other) {
         return last == other.last && hashAt(last) == other.hashAt(last);
     }
@@ -76,7 +75,7 @@ final class LogMirror {
         return memberships;
     }
 
-    /** Adds entries, in the place of those from their first index on. */
+    /** Appends entries, replacing any from their first index on. */
     void append(EntryRun run, long[] entryHashes) {
         if (run.firstIndex() > last + 1) {
             throw new Violation("D6", "entries " + run + " leave a gap after " + last);
@@ -101,7 +100,7 @@ final class LogMirror {
         memberships.append(run);
     }
 
-    /** Forgets everything: a snapshot up to this index, which is committed, stands for the log. */
+    /** Replaces the whole log with a snapshot that ends at this committed index. */
     void beginAfter(long index, MembershipRows.Row membership) {
         base = (int) index;
         last = base;

@@ -7,17 +7,17 @@ import io.balsa.raft.storage.SnapshotInfo;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The memberships in a log, in their order. The first is the one that the log begins with, and is never dropped. */
+/** The memberships in a log, in order. The first is the one in effect at the log's start, and is never dropped. */
 public final class MembershipRows {
 
     /**
-     * A membership, and where it stands.
+     * A membership and its log index.
      *
-     * @param index 0 for the one that the cluster was founded with
+     * @param index 0 for the initial membership
      */
     public record Row(long index, Membership membership) {
 
-        /** What a snapshot says. */
+        /** The membership recorded in a snapshot. */
         public static Row of(SnapshotInfo snapshot) {
             return new Row(snapshot.membershipIndex(), snapshot.membership());
         }
@@ -25,23 +25,23 @@ public final class MembershipRows {
 
     private final List<Row> rows = new ArrayList<>();
 
-    /** A log without any, in a cluster that was founded so. */
+    /** Starts with only the initial membership. */
     public MembershipRows(Membership founding) {
         rows.add(new Row(0, founding));
     }
 
-    /** Forgets all; this one is the first now. */
+    /** Replaces all rows with this one. */
     public void beginWith(Row first) {
         rows.clear();
         rows.add(first);
     }
 
-    /** The one in effect (section 4.1). */
+    /** The membership in effect (section 4.1). */
     public Row latest() {
         return rows.get(rows.size() - 1);
     }
 
-    /** The latest that does not stand above this index. */
+    /** The latest membership at or before this index. */
     public Row asOf(long index) {
         int row = rows.size() - 1;
         while (row > 0 && rows.get(row).index > index) {
@@ -50,7 +50,7 @@ public final class MembershipRows {
         return rows.get(row);
     }
 
-    /** Where the first one stands that is above this index; {@link Long#MAX_VALUE} if there is none. */
+    /** The index of the first membership after this index; {@link Long#MAX_VALUE} if there is none. */
     public long nextAfter(long index) {
         long next = Long.MAX_VALUE;
         for (int row = rows.size() - 1; row >= 0 && rows.get(row).index > index; row--) {
@@ -59,7 +59,7 @@ public final class MembershipRows {
         return next;
     }
 
-    /** Adds what a run of entries has, if it has any. */
+    /** Adds the memberships in a run of entries, if any. */
     public void append(EntryRun run) {
         if (run.kind() == EntryKind.MEMBERSHIP) {
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
@@ -70,19 +70,19 @@ public final class MembershipRows {
         }
     }
 
-    /** Adds one that stands above all others. */
+    /** Adds a row with a higher index than all others. */
     public void add(Row row) {
         rows.add(row);
     }
 
-    /** The entries from this index on are dropped. */
+    /** Drops the rows from this index on. */
     public void truncateFrom(long index) {
         while (rows.size() > 1 && latest().index >= index) {
             rows.remove(rows.size() - 1);
         }
     }
 
-    /** Adds those that stand above {@code after} in another log, up to {@code last}. */
+    /** Copies another log's rows after {@code after} and up to {@code last}. */
     void extend(MembershipRows other, long after, long last) {
         for (long index = other.nextAfter(after); index <= last; index = other.nextAfter(index)) {
             rows.add(other.asOf(index));

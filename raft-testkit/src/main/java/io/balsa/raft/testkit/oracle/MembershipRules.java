@@ -8,7 +8,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 
-/** How memberships may follow one another in a log, and what a server may do on the strength of them (chapter 4). */
+/** Checks which memberships may follow one another in a log, and which roles they allow a server (chapter 4). */
 final class MembershipRules {
 
     private MembershipRules() {}
@@ -26,7 +26,7 @@ final class MembershipRules {
         }
     }
 
-    /** What was appended. */
+    /** Checks the memberships that a Ready appends. */
     static void onAppended(ServerView view, Ready ready, boolean asLeader) {
         for (EntryRun run : ready.entries()) {
             if (run.kind() == EntryKind.MEMBERSHIP) {
@@ -48,8 +48,8 @@ final class MembershipRules {
     }
 
     /**
-     * A leader changes the membership only when the one before is committed, and so is an entry of its own term (M2); and it
-     * leaves the joint phase only when that is committed (M4).
+     * A leader changes the membership only after committing the previous one and an entry of its own term (M2). It
+     * leaves the joint phase only after committing the joint membership (M4).
      */
     private static void requireFree(ServerView view, Ready ready, MembershipRows.Row before, long index) {
         if (before.index() > ready.commitIndex()) {
@@ -66,7 +66,10 @@ final class MembershipRules {
         }
     }
 
-    /** Every quorum of the one meets every quorum of the other (M3): by one vote at most, or through a joint phase (M4). */
+    /**
+     * The quorums of consecutive memberships must intersect (M3): at most one voter changes, or there is a joint phase
+     * (M4).
+     */
     private static void requireOverlap(ServerView view, Membership before, MembershipRows.Row row) {
         Membership after = row.membership();
         boolean throughJoint;
@@ -90,7 +93,7 @@ final class MembershipRules {
         }
     }
 
-    /** A voter whose store changes is another voter. */
+    /** A voter with a different store counts as a different voter. */
     private static boolean keepStores(Membership before, Membership after) {
         for (NodeId id : before.members().keySet()) {
             if (before.isVoter(id) && after.isVoter(id) && !isSame(before, after, id)) {
@@ -113,7 +116,7 @@ final class MembershipRules {
         return store == 0 || after.storeOf(id) == 0 || store == after.storeOf(id);
     }
 
-    /** Whether two majorities, each taken from those that only it has as far as possible, must share one. */
+    /** Whether any majority of one voter set must intersect any majority of the other. */
     static boolean doMajoritiesMeet(int sizeOfOne, int sizeOfOther, int common) {
         return Math.max(0, sizeOfOne / 2 + 1 - (sizeOfOne - common))
                         + Math.max(0, sizeOfOther / 2 + 1 - (sizeOfOther - common))
@@ -121,8 +124,8 @@ final class MembershipRules {
     }
 
     /**
-     * Who has no vote does not ask for elections (M5; M6 if it is no member), and a leader without one leads only until that is
-     * committed (M6).
+     * A non-voter must not campaign (M5; M6 for a non-member), and a leader that loses its vote leads only until that
+     * change is committed (M6).
      */
     static void checkRole(ServerView view, Ready ready, boolean hadVote, boolean isNewRole) {
         Membership latest = view.log.memberships().latest().membership();
@@ -142,7 +145,7 @@ final class MembershipRules {
         }
     }
 
-    /** Whether a Ready says that the server has a role that it did not have before. */
+    /** Whether this Ready reports a change of role. */
     static boolean isNewRole(ServerView view, Ready ready) {
         if (ready.role() != view.role) {
             return true;

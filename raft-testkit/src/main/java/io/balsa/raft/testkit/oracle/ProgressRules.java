@@ -32,7 +32,7 @@ final class ProgressRules {
     }
 
     private final NodeId self;
-    private final Map<NodeId, Peer> peers = new HashMap<>(); // looked up only
+    private final Map<NodeId, Peer> peers = new HashMap<>(); // never iterated
     private long term;
 
     ProgressRules(NodeId self) {

@@ -21,8 +21,8 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
 
 /**
- * What a message promises when it leaves a server: that must be on the server's disk (D3). A kind that is added does not
- * compile until it is said what it promises.
+ * Checks that the state which an outgoing message vouches for is on the sender's disk (D3). A new kind of message does
+ * not compile until it has a rule here.
  */
 final class Promises implements Message.Handler {
 
@@ -51,7 +51,7 @@ final class Promises implements Message.Handler {
         }
     }
 
-    /** Who hears it must know whose promise it is: that of this store, and not of one that was lost. */
+    /** The message must name the sender's current store, not a lost one. */
     private void requireStore(Message message, long storeId) {
         if (storeId != sender.store().id) {
             throw new Violation("D3", message + " but the store is " + sender.store().id);
@@ -70,23 +70,23 @@ final class Promises implements Message.Handler {
         }
     }
 
-    /** Promises nothing. */
+    /** Needs no durable state. */
     @Override
     public void onNodeMessage(NodeMessage message) {}
 
-    /** Promises nothing. */
+    /** Needs no durable state. */
     @Override
     public void onPreVote(PreVote request) {
         requireVoter(request);
     }
 
-    /** Promises nothing. */
+    /** Needs no durable state. */
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
         requireRemoval(reply, reply.removedAt());
     }
 
-    /** Who is told that it was removed falls silent, so that must be so. */
+    /** A removal notice must be true, because its receiver stops campaigning. */
     private void requireRemoval(Message reply, long index) {
         boolean isTrue = index == 0
                 || (index <= canon.size()
@@ -97,14 +97,14 @@ final class Promises implements Message.Handler {
         }
     }
 
-    /** A vote says that the log is as it was promised to be. */
+    /** A server may vote only if it has no unrepaired loss of entries. */
     private void requireWhole(Message message) {
         if (sender.store().isMending()) {
             throw new Violation("D3", message + " but its lost entries are not repaired yet");
         }
     }
 
-    /** Its term, and the own vote in it. */
+    /** The term and the candidate's own vote must be durable. */
     @Override
     public void onRequestVote(RequestVote request) {
         requireWhole(request);
@@ -114,7 +114,7 @@ final class Promises implements Message.Handler {
         requireVote(request, sender.id);
     }
 
-    /** Its term, and the vote if it is granted. */
+    /** The term must be durable, and so must the vote if it is granted. */
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
         requireRemoval(reply, reply.removedAt());
@@ -126,13 +126,13 @@ final class Promises implements Message.Handler {
         }
     }
 
-    /** Nothing of entries (section 10.2.1); its term the leader was elected in. */
+    /** The sender must be the leader of the term. The entries need not be durable yet (section 10.2.1). */
     @Override
     public void onAppendEntries(AppendEntries request) {
         requireOffice(request);
     }
 
-    /** Its term, and the leader's entries. */
+    /** The term and the acknowledged entries must be durable. */
     @Override
     public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
         requireStore(reply, reply.storeId());
@@ -150,30 +150,30 @@ final class Promises implements Message.Handler {
         sender.acknowledged.onSent(reply);
     }
 
-    /** In the log; or covered by a snapshot that is durable, whether or not it is installed yet. */
+    /** Whether the entry is in the durable log, or covered by a durable snapshot, installed or not. */
     private boolean isOnDisk(long index, LogMirror leader) {
         return index <= leader.last() && sender.store().isWritten(index, leader.hashAt(index));
     }
 
-    /** Its term. */
+    /** The term must be durable. */
     @Override
     public void onAppendEntriesRejected(AppendEntriesRejected reply) {
         requireTerm(reply);
     }
 
-    /** Promises nothing; its term the leader was elected in. */
+    /** The sender must be the leader of the term. */
     @Override
     public void onHeartbeat(Heartbeat request) {
         requireOffice(request);
     }
 
-    /** Promises nothing, but tells the store. */
+    /** Needs no durable state, but must name the right store. */
     @Override
     public void onHeartbeatReply(HeartbeatReply reply) {
         requireStore(reply, reply.storeId());
     }
 
-    /** Its term the leader was elected in; what it sends is on its disk, and committed. */
+    /** The sender must be the leader of the term, and the snapshot durable and committed. */
     @Override
     public void onInstallSnapshot(InstallSnapshot request) {
         requireOffice(request);
@@ -184,28 +184,28 @@ final class Promises implements Message.Handler {
         }
     }
 
-    /** Promises nothing: that the snapshot is installed is told by {@link AppendEntriesAccepted}. */
+    /** Needs no durable state: {@link AppendEntriesAccepted} reports the installation. */
     @Override
     public void onInstallSnapshotReply(InstallSnapshotReply reply) {}
 
-    /** Its term the leader was elected in, and that the receiver may lead. */
+    /** The sender must be the leader of the term, and the receiver eligible to lead. */
     @Override
     public void onTimeoutNow(TimeoutNow request) {
         requireOffice(request);
         sender.transfers.onSent(request, receiver);
     }
 
-    /** Promises nothing. */
+    /** Needs no durable state. */
     @Override
     public void onReadRequest(ReadRequest request) {}
 
-    /** Its term the leader was elected in. */
+    /** The sender must be the leader of the term. */
     @Override
     public void onReadReply(ReadReply reply) {
         requireOffice(reply);
     }
 
-    /** Promises nothing. */
+    /** Needs no durable state. */
     @Override
     public void onRepairRequest(RepairRequest request) {}
 

@@ -8,8 +8,8 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.ReadReply;
 
 /**
- * At which index reads are answered: not below what was committed anywhere when they were asked (R2; R3, if a lease is the
- * reason), and not by a leader that does not know yet what is committed.
+ * Checks the index at which reads are served. It must not be below the highest commit index at the time of the request
+ * (R2; R3 for lease reads), and the leader must already know its commit index.
  */
 final class ReadAnswers {
 
@@ -20,7 +20,7 @@ final class ReadAnswers {
         this.canon = canon;
     }
 
-    /** From now on clocks may differ by more than leases allow for. */
+    /** From now on clocks may drift by more than leases allow for. */
     void expectUnsafeClocks() {
         clocksAreWithinBounds = false;
     }
@@ -85,7 +85,7 @@ final class ReadAnswers {
         }
     }
 
-    /** A read was served on the strength of a lease, which held until after the state machine was read. */
+    /** Checks a lease read. The lease was still valid after the state machine was read. */
     void onLeaseRead(ServerView view, long index) {
         if (view.leaseTerm == 0) {
             throw new Violation("R3", view.id + " serves a read by a lease that it never had");
@@ -97,8 +97,8 @@ final class ReadAnswers {
     }
 
     /**
-     * While a lease holds, nobody commits anything in a later term. A leader that has handed over, or knows that it leads no
-     * more, may still serve what it was asked for before that.
+     * No entry of a later term may be committed while a lease holds. A leader that has transferred leadership or
+     * stepped down may still serve reads that were requested before.
      */
     private void requireNoLaterLeader(ServerView view) {
         boolean isHeld = view.leads(view.leaseTerm) && !view.transfers.hasHandedOver(view.leaseTerm);

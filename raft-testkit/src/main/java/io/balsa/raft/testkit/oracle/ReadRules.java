@@ -22,50 +22,50 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Follows how a leader makes sure that it still leads before it answers a read (section 6.4): a quorum must have answered a
- * round of heartbeats that began after the read came, in this term (R2). That a leader which does not make sure gives a wrong
- * answer takes a rare coincidence; that it did not make sure shows at once.
+ * Checks that a leader confirms its leadership before it serves a read (section 6.4): a quorum must have acknowledged a
+ * heartbeat round of this term that began after the read arrived (R2). A missing confirmation rarely produces a stale
+ * read, but this check finds it at once.
  *
- * <p>The same of leases (section 6.4.1): one lasts from when the latest round was sent that a quorum has answered, and not
- * from when the answers came (R3).
+ * <p>Likewise, a lease (section 6.4.1) must run from the sending of the latest round that a quorum acknowledged, not
+ * from the arrival of the replies (R3).
  */
 final class ReadRules {
 
-    /** A read that a leader was asked for, by itself or by a follower. */
+    /** A read requested from a leader, locally or by a follower. */
     private record Asked(NodeId reader, long id) {}
 
-    /** After which round it was asked. */
+    /** The last heartbeat round before a read was requested. */
     private record After(long term, long round) {}
 
     private static final long REMEMBERED_ROUNDS = 1 << 10;
-    private static final long OWN = Long.MAX_VALUE; // the leader itself is always heard
+    private static final long OWN = Long.MAX_VALUE; // the leader always counts towards its own quorum
 
     private final NodeId self;
     private final Limits limits;
-    private final Map<Long, Long> sentNanos = new HashMap<>(); // of rounds of this term; the same
-    private final Map<Asked, After> asked = new HashMap<>(); // looked up only
-    private final Map<NodeId, Map<Long, Long>> confirmed = new HashMap<>(); // latest round, by store; the same
-    private final Set<Long> numbers; // of all reads that were forwarded in earlier lives
+    private final Map<Long, Long> sentNanos = new HashMap<>(); // by round of this term; never iterated
+    private final Map<Asked, After> asked = new HashMap<>(); // never iterated
+    private final Map<NodeId, Map<Long, Long>> confirmed =
+            new HashMap<>(); // latest round, by server and store; never iterated
+    private final Set<Long> numbers; // ids of the reads forwarded by earlier incarnations
     private final Set<Long> numbersOfLife = new HashSet<>();
-    private final List<Membership> memberships =
-            new ArrayList<>(); // in effect since the last Ready, one after the other
+    private final List<Membership> memberships = new ArrayList<>(); // those in effect since the last Ready, in order
     private long term;
     private long round;
     private long nowNanos;
 
-    /** Rules for a life of this server, which has asked under these numbers in its earlier ones. */
+    /** Creates the rules for one incarnation, given the read ids that earlier ones used. */
     ReadRules(NodeId self, Set<Long> numbers, Limits limits) {
         this.self = self;
         this.limits = limits;
         this.numbers = numbers;
     }
 
-    /** The life is over. */
+    /** Called when the incarnation ends. */
     void end() {
         numbers.addAll(numbersOfLife);
     }
 
-    /** This is about to happen. */
+    /** Called before the core steps this input. */
     void onStep(RaftCore core, Input input) {
         begin(core.currentTerm());
         remember(core.membership());
@@ -87,7 +87,7 @@ final class ReadRules {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // one more, if they are equal, does no harm
+    @SuppressWarnings("ReferenceEquality") // an equal duplicate is harmless
     private void remember(Membership membership) {
         if (memberships.isEmpty() || memberships.get(memberships.size() - 1) != membership) {
             memberships.add(membership);
@@ -115,7 +115,7 @@ final class ReadRules {
         }
     }
 
-    /** The core wants this done. */
+    /** Checks a Ready. */
     void onReady(RaftCore core, Ready ready) {
         begin(core.currentTerm());
         remember(core.membership());
@@ -170,7 +170,7 @@ final class ReadRules {
         }
     }
 
-    /** The latest round that a quorum has answered. */
+    /** The latest round that a quorum has acknowledged. */
     private long latestConfirmed(Membership membership) {
         long incoming = latestConfirmed(membership, membership.voters());
         return membership.isJoint()
@@ -189,8 +189,8 @@ final class ReadRules {
     }
 
     /**
-     * Who answers from another store than the membership knows has forgotten what it promised, and does not count. It does as
-     * soon as a membership gives it its vote back, and what it has answered by then counts, too: it was true when it was said.
+     * A reply from a store other than the recorded one does not count, because that voter lost its data. Once a
+     * membership restores its vote, its earlier replies count too: they were true when they were sent.
      */
     private long latestConfirmed(Membership membership, NodeId voter) {
         long known = membership.storeOf(voter);

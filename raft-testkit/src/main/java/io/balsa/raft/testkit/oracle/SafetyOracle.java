@@ -27,12 +27,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks the safety of a cluster after everything that one of its servers does. The names of the invariants are those of
- * the project's list of them: S for the properties of figure 3.2 of the dissertation and what follows from them, D for
- * durability, M for membership, R for reads, A for the runtime.
+ * Checks a cluster's safety after every action of a server. Invariants are named as in {@code docs/correctness.md}: S
+ * for the properties of figure 3.2 of the dissertation and their consequences, D for durability, M for membership, R
+ * for reads, A for the runtime.
  *
- * <p>Every check takes the same time however long the logs are. What is checked at every event compares the server that
- * acts with what is known of the cluster; {@link #fullCheck} compares all with all.
+ * <p>The cost of a check does not depend on the length of the logs. Each event compares the acting server with the
+ * known state of the cluster; {@link #fullCheck} compares all servers with each other.
  */
 public final class SafetyOracle {
 
@@ -50,17 +50,17 @@ public final class SafetyOracle {
     private final CommitRules commits;
     private final ReadAnswers reads;
     private final SessionRules sessions = new SessionRules();
-    private final Set<Handover> handovers = new HashSet<>(); // looked up only
+    private final Set<Handover> handovers = new HashSet<>(); // never iterated
 
-    /** A leader has asked this server to lead. */
+    /** A leadership transfer to this server. */
     private record Handover(long term, NodeId target) {}
 
-    /** Checks servers of a cluster that was founded so, whose settings nobody knows, and so no bounds. */
+    /** Creates an oracle for this initial membership. Without a configuration, it checks no limits. */
     public SafetyOracle(Membership founding) {
         this(founding, Optional.empty());
     }
 
-    /** Checks servers of a cluster that was founded so, which all have these settings. */
+    /** Creates an oracle for this initial membership and the configuration of all servers. */
     public SafetyOracle(Membership founding, RaftConfig config) {
         this(founding, Optional.of(config));
     }
@@ -119,28 +119,28 @@ public final class SafetyOracle {
         return canon.size();
     }
 
-    /** How many leaders there were. */
+    /** The number of leaders elected so far. */
     public int leaders() {
         return elected.count();
     }
 
-    /** Whether these servers can elect one among them, by what is on their disks. */
+    /** Whether these servers can elect one of themselves, judging by their disks. */
     public boolean canElect(Collection<NodeId> some) {
         return Electability.isGiven(some, this::view);
     }
 
-    /** From now on the clocks may differ by more than the settings allow for, so that leases promise nothing (R3). */
+    /** From now on clocks may drift by more than the settings allow for, so leases guarantee nothing (R3). */
     public void expectUnsafeClocks() {
         reads.expectUnsafeClocks();
     }
 
-    // --- the life of a server ---
+    // --- server lifecycle ---
 
     /**
-     * A server has started, with this on its disk. If its store is another one than before, that has promised nothing; what
-     * the lost one has promised still counts for those who know it.
+     * Checks the state that a server found on startup. A new store has no obligations; the lost one still counts in the
+     * memberships that record it.
      *
-     * @param entries all of the log
+     * @param entries the whole log
      */
     public void onStart(NodeId id, StoredState found, List<EntryRun> entries) {
         ServerView view = view(id);
@@ -152,13 +152,13 @@ public final class SafetyOracle {
         adopt(view);
         boolean isNew = !hadLived || view.store() != before;
         for (long index = view.log.base() + 1; isNew && index <= view.log.last(); index++) {
-            match(view, index); // of those that come back, every entry was looked at when it was appended
+            match(view, index); // after a restart, every entry was already checked when it was appended
         }
     }
 
     /**
-     * Damage has cost the server something: it may come back with an older snapshot, or with less of its log, if it says so.
-     * Called before {@link #onStart}.
+     * Records that corruption destroyed data. The server may restart with an older snapshot or a shorter log, provided
+     * that it reports the loss. Called before {@link #onStart}.
      */
     public void onDamaged(NodeId id) {
         view(id).isDamaged = true;
@@ -169,17 +169,17 @@ public final class SafetyOracle {
         view(id).keepsTombstone = true;
     }
 
-    /** Whether nobody has given back yet what the server has lost to damage. */
+    /** Whether the server lost data to corruption and is not yet repaired. */
     public boolean isMending(NodeId id) {
         return view(id).store().isMending();
     }
 
-    /** The process of a server is gone: whatever it does from now on, until it starts, is a violation. */
+    /** Records the end of a server's process. Any action before its next start is a violation. */
     public void onCrash(NodeId id) {
         view(id).end();
     }
 
-    /** A server's disk has everything that its Readies up to this number wanted to be written. */
+    /** Records that a server's Readies up to this number are durable. */
     public void onDurable(NodeId id, long number) {
         ServerView view = living(id, "syncs");
         boolean entries = false;
@@ -193,16 +193,16 @@ public final class SafetyOracle {
         }
     }
 
-    // --- what its core does ---
+    // --- core events ---
 
-    /** This is about to happen to the core of a server. */
+    /** Called before a server's core steps this input. */
     public void onStep(NodeId id, RaftCore core, Input input) {
         ServerView view = view(id);
         if (view.elections.isEmpty() && config.isPresent()) {
             Limits limits = Limits.of(config.get());
             view.elections = Optional.of(new ElectionRules(view, limits));
             view.reads = Optional.of(new ReadRules(id, view.forwardedReads, limits));
-            MembershipRules.requireLatest(view, CoreFacts.of(core)); // nothing has happened to it yet
+            MembershipRules.requireLatest(view, CoreFacts.of(core)); // the core has not stepped yet
         }
         if (view.elections.isPresent()) {
             view.elections.get().onStep(core, input);
@@ -228,7 +228,7 @@ public final class SafetyOracle {
         }
     }
 
-    /** A server's core wants this done. */
+    /** Checks a Ready of a server's core. */
     public void onReady(NodeId id, RaftCore core, Ready ready) {
         ServerView view = view(id);
         if (view.elections.isPresent()) {
@@ -266,7 +266,7 @@ public final class SafetyOracle {
         MembershipRules.requireLatest(view, core);
         MembershipRules.onAppended(view, ready, wasOrIsLeader);
         if (wasOrIsLeader
-                && view.elections.isPresent()) { // a view without a core of ours: scripts give votes to anybody
+                && view.elections.isPresent()) { // a view without a real core: scripted tests may promote any server
             view.catchUp.onAppended(ready, this::view);
         }
         for (Notice notice : ready.notices()) {
@@ -288,7 +288,7 @@ public final class SafetyOracle {
         reads.onReady(view, ready);
     }
 
-    /** From now on the server goes by the latest membership in its log. */
+    /** Makes the latest membership in the server's log the one in effect. */
     private void adopt(ServerView view) {
         Membership latest = view.log.memberships().latest().membership();
         if (!view.goesBy(latest)) {
@@ -317,7 +317,7 @@ public final class SafetyOracle {
         view.wants(ready, hashes);
     }
 
-    /** Log matching (S3): whoever has an entry of a term at an index has everything before it in common. */
+    /** Log matching (S3): logs with an entry of the same index and term agree on all earlier entries. */
     private void match(ServerView view, long index) {
         long term = view.log.termAt(index);
         if (!known.agree(index, term, view.log.hashAt(index))) {
@@ -346,9 +346,11 @@ public final class SafetyOracle {
         }
     }
 
-    // --- what it does about it ---
+    // --- runtime events ---
 
-    /** The state machine of a server is being captured, between two commands: what it has applied is in the snapshot. */
+    /**
+     * Records that a state machine is captured between two commands. The snapshot contains everything applied so far.
+     */
     public void onCaptured(NodeId id) {
         living(id, "is captured").snapshots.onCaptured();
     }
@@ -358,7 +360,7 @@ public final class SafetyOracle {
         living(id, "takes a snapshot").snapshots.onTaken(snapshot);
     }
 
-    /** All of a snapshot that the server was sent is durable and visible. */
+    /** A received snapshot is complete, durable and visible. */
     public void onSnapshotReceived(NodeId id, SnapshotInfo snapshot) {
         living(id, "gets a snapshot").snapshots.onReceived(snapshot);
     }
@@ -389,7 +391,7 @@ public final class SafetyOracle {
         }
     }
 
-    /** A read was served by a lease, at this index: the lease was looked at again after the state machine was read. */
+    /** Checks a lease read at this index. The lease was checked again after the state machine was read. */
     public void onLeaseRead(NodeId id, long index) {
         reads.onLeaseRead(living(id, "serves a read"), index);
     }
@@ -430,7 +432,7 @@ public final class SafetyOracle {
         sessions.onApplied(run, index, result);
     }
 
-    /** A server says something: what it promises must be on its disk (D3). */
+    /** Checks that the state which a message vouches for is on the sender's disk (D3). */
     public void onSent(Message message) {
         ServerView view = living(message.from(), "sends something");
         message.dispatch(new Promises(view, view(message.to()), canon));
@@ -447,8 +449,8 @@ public final class SafetyOracle {
     }
 
     /**
-     * Compares all servers with each other. What it finds was caused by an earlier event that the checks of that event did
-     * not see; so it may be called as rarely as one likes.
+     * Compares all servers with each other. It only finds lasting effects that the per-event checks missed, so it may
+     * be called at any interval.
      */
     public void fullCheck() {
         all.check();

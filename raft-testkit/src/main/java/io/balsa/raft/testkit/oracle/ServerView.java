@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the oracle knows of one server: what it holds in memory, and what its stores would give back. */
+/** The oracle's model of one server: its state in memory and the contents of its stores. */
 final class ServerView {
 
     private static final long OVERHEAD_BYTES = 4096;
 
-    /** What a Ready wanted to be written, and is not known to be durable. */
+    /** The writes of a Ready that are not yet known to be durable. */
     record Write(
             long number,
             Optional<HardState> hardState,
@@ -34,7 +34,7 @@ final class ServerView {
             List<EntryRun> runs,
             List<long[]> hashes) {
 
-        /** Lets the store have it. */
+        /** Applies the writes to the store. */
         void reach(StoreView store) {
             hardState.ifPresent(store::hold);
             if (endsRepair) {
@@ -60,22 +60,23 @@ final class ServerView {
     final ProgressRules progress;
     final Optional<RaftConfig> config;
     private final CommittedLog canon;
-    Optional<ElectionRules> elections = Optional.empty(); // of the present life
-    Optional<ReadRules> reads = Optional.empty(); // of the present life
-    final Set<Long> forwardedReads = new HashSet<>(); // numbers of those of earlier lives
-    final Map<Long, Long> readsAsked = new HashMap<>(); // what was committed anywhere when the core was asked
-    private final Map<Long, StoreView> lostStores = new HashMap<>(); // by their ids; looked up only
+    Optional<ElectionRules> elections = Optional.empty(); // of the current incarnation
+    Optional<ReadRules> reads = Optional.empty(); // of the current incarnation
+    final Set<Long> forwardedReads = new HashSet<>(); // ids used by earlier incarnations
+    final Map<Long, Long> readsAsked = new HashMap<>(); // by read: the highest commit index when it was requested
+    private final Map<Long, StoreView> lostStores = new HashMap<>(); // by store id; never iterated
     private StoreView store;
     HardState state = HardState.INITIAL;
     RaftRole role = RaftRole.FOLLOWER;
     boolean isUp;
     boolean hasLived;
     boolean keepsTombstone; // a new store inherits term and vote
-    boolean isDamaged; // its disk has lost something, and nobody knows what
-    LogPosition promised = LogPosition.ZERO; // up to where its disk had reached when it started, damaged or not
+    boolean isDamaged; // its disk has lost an unknown amount of data
+    LogPosition promised =
+            LogPosition.ZERO; // the end of its durable log at startup, including entries lost to corruption
     boolean mayCampaign; // it has a vote, or had one before its last Ready
-    long campaignedTerm; // the last term it was a candidate of, with a vote
-    Membership founding; // the membership that it knows without any log
+    long campaignedTerm; // the last term in which it campaigned as a voter
+    Membership founding; // the membership in effect while its log has none
 
     private @Nullable Membership agreedOfCore;
     private @Nullable Membership agreedOfLog;
@@ -116,13 +117,13 @@ final class ServerView {
         return Objects.requireNonNull(electorate);
     }
 
-    /** Whether it goes by this membership. */
+    /** Whether this is the membership in effect. */
     @SuppressWarnings("ReferenceEquality") // an equal membership would only be adopted again
     boolean goesBy(Membership membership) {
         return electorate != null && electorate.membership() == membership;
     }
 
-    /** Whether the core's membership was found to be the one in the log, and both are still what they were then. */
+    /** Whether the core's membership was already checked against the log, and neither has changed since. */
     @SuppressWarnings("ReferenceEquality") // others are compared again
     boolean hasAgreedOn(Membership ofCore, Membership ofLog) {
         boolean same = agreedOfCore == ofCore && agreedOfLog == ofLog;
@@ -136,8 +137,8 @@ final class ServerView {
     }
 
     /**
-     * Whether it has a vote as far as it knows: in its latest membership, or in the one before it as long as that may be the
-     * latest that is committed (section 4.2.2).
+     * Whether it considers itself a voter: in its latest membership, or in the previous one while the latest may be
+     * uncommitted (section 4.2.2).
      */
     boolean hasVote() {
         MembershipRows rows = log.memberships();
@@ -146,7 +147,7 @@ final class ServerView {
                 || rows.asOf(committed).membership().isVoter(id);
     }
 
-    /** Takes over what a Ready wants to be written. */
+    /** Records the writes of a Ready. */
     void wants(Ready ready, List<long[]> hashes) {
         if (ready.mustSync()) {
             requireRoom(ready.entries());
@@ -160,14 +161,16 @@ final class ServerView {
         }
     }
 
-    /** No more is taken than twice what the cache may hold, and a batch or two, while the disk is behind (A3). */
+    /** While the disk lags, unwritten entries are limited to twice the cache size plus a batch or two (A3). */
     private void requireRoom(List<EntryRun> added) {
         if (added.isEmpty() || config.isEmpty()) {
             return;
         }
         long waiting = 0;
         for (Write write : writes) {
-            waiting = write.install.isPresent() ? 0 : waiting; // what came before it is not held in memory any more
+            waiting = write.install.isPresent()
+                    ? 0
+                    : waiting; // entries before an installed snapshot are no longer in memory
             waiting += bytesOf(write.runs);
         }
         RaftConfig limits = config.get();
@@ -185,7 +188,7 @@ final class ServerView {
         return bytes;
     }
 
-    /** Takes over its term and vote: neither goes back (D1, D2). */
+    /** Records a Ready's term and vote, neither of which may go back (D1, D2). */
     void go(Ready ready) {
         if (ready.term() < term) {
             throw new Violation("D1", id + " went back from term " + term + " to " + ready.term());
@@ -204,9 +207,9 @@ final class ServerView {
         }
     }
 
-    // --- its stores ---
+    // --- stores ---
 
-    /** The one that it has now. */
+    /** The current store. */
     StoreView store() {
         return store;
     }
@@ -217,7 +220,7 @@ final class ServerView {
         return storeId == 0 || storeId == store.id ? store : lostStores.get(storeId);
     }
 
-    /** It comes back with a store that was just made: what the one before has promised is forgotten here. */
+    /** Records a restart with a new store, which has none of the previous store's obligations. */
     void beginStore(long storeId) {
         if (hasLived) {
             lostStores.put(store.id, store);
@@ -228,7 +231,7 @@ final class ServerView {
         campaignedTerm = 0;
     }
 
-    /** The process is gone, and what it held in memory with it. */
+    /** Discards the volatile state, because the process has ended. */
     void end() {
         isUp = false;
         elections = Optional.empty();

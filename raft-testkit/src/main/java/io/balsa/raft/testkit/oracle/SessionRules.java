@@ -35,8 +35,8 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(EntryRun run, byte[] answer) {}
 
-    /** A command that was run, and its result unless that was dropped. */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares these records
+    /** An executed command, and its result unless that was dropped. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Run(ByteBuffer command, long index, long term, byte @Nullable [] result) {
         int bytes() {
             return result == null ? 0 : result.length;
@@ -78,11 +78,11 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     private final Map<Long, Open> sessions = new LinkedHashMap<>(); // by id, the least recently used first
     private final Map<Long, Integer> firstLevels = new TreeMap<>(); // by the term of the first entry
     private final NavigableMap<Long, Entry> entries = new TreeMap<>(); // by index, for a fork to replay
-    private final Set<Long> ids = new HashSet<>(); // of this history and its ancestors; looked up only
+    private final Set<Long> ids = new HashSet<>(); // of this history and its ancestors; never iterated
     private final NavigableSet<Long> forks = new TreeSet<>(); // the indexes of forced memberships
     private SessionLimits limits = SessionLimits.STANDARD;
     private int level = 1;
-    private long index; // of the entry that was looked at last
+    private long index; // of the last entry checked
     private long term;
     private byte[] answered = new byte[0];
 
@@ -114,7 +114,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         forks.add(last + 1);
     }
 
-    /** A server has applied this entry, and answers so. */
+    /** Checks the result that a server returned for this entry. */
     void onApplied(EntryRun run, long at, byte[] answer) {
         if (run.kind() != EntryKind.SESSION || at <= index) {
             return;
@@ -152,7 +152,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         return new SessionAnswer.Opened(id);
     }
 
-    /** Any id will do that no earlier history can have given out, at any level. */
+    /** Any id is valid that no earlier history can have issued, at any level. */
     private long requireUnusedId() {
         SessionAnswer answer = SessionAnswer.decode(answered);
         if (answer instanceof SessionAnswer.Opened opened
@@ -176,7 +176,9 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         return session == null ? refused(SessionRefusal.SESSION_EXPIRED) : new SessionAnswer.Closed();
     }
 
-    /** It is run unless it was run before, or could have been and the client has said that it knows. */
+    /**
+     * A command is executed unless it was executed before, or the client has already acknowledged its sequence number.
+     */
     @Override
     public SessionAnswer onCommand(SessionRequest.Command request) {
         Open session = use(request.session(), request.acknowledgedUpTo());
@@ -196,7 +198,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
             return refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED);
         }
         byte[] result = SessionAnswer.decode(answered) instanceof SessionAnswer.Executed executed
-                ? executed.result() // whether it is right, the state machines know
+                ? executed.result() // the state machines' results are checked elsewhere
                 : new byte[0];
         Run run = new Run(copy(request.command()), index, term, result);
         session.runs.put(request.sequence(), admitsBytes(session, result.length) ? run : run.withoutBytes());

@@ -6,16 +6,16 @@ import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
 
 /**
- * How a server may take, get, install and restore snapshots, and let go of entries for them (chapter 5): a snapshot is of what
- * is committed and was applied, it never takes the place of something newer, and no entry goes before a durable snapshot
- * covers it.
+ * Checks how a server takes, receives, installs and restores snapshots, and compacts its log (chapter 5). A snapshot
+ * covers only committed and applied entries and never replaces newer state. No entry is dropped before a durable
+ * snapshot covers it.
  */
 final class SnapshotRules {
 
     private final ServerView view;
     private final CommittedLog canon;
-    private Optional<Long> captured = Optional.empty(); // what was applied when the state machine was captured last
-    private long told; // the core has been told of snapshots up to here
+    private Optional<Long> captured = Optional.empty(); // the applied index at the last capture
+    private long told; // the core has been notified of snapshots up to this index
     private long baseIndex;
 
     SnapshotRules(ServerView view, CommittedLog canon) {
@@ -23,7 +23,7 @@ final class SnapshotRules {
         this.canon = canon;
     }
 
-    /** The server starts with a log that begins after this. */
+    /** The server starts with a log that begins after this index. */
     void begin(long base) {
         baseIndex = base;
         told = view.store().covered();
@@ -56,7 +56,7 @@ final class SnapshotRules {
         view.store().publish(snapshot);
     }
 
-    /** The state machine is what the snapshot says (S5); it never goes back (D1). */
+    /** The state machine must match the snapshot (S5), and never moves backwards (D1). */
     void onRestored(SnapshotInfo snapshot) {
         canon.requireSnapshot(snapshot, "a snapshot from which " + view.id + " is restored");
         if (snapshot.index() > view.store().covered() || snapshot.index() > view.commitIndex) {
@@ -86,7 +86,10 @@ final class SnapshotRules {
         told = Math.max(told, snapshot.index());
     }
 
-    /** A snapshot takes the place of the log up to its end, or of all of it, before the entries of the same Ready. */
+    /**
+     * A snapshot replaces the log up to its last index, or the whole log, before the entries of the same Ready are
+     * appended.
+     */
     void install(Ready ready, boolean stillLeads) {
         if (ready.snapshots().install().isEmpty()) {
             return;
@@ -107,7 +110,7 @@ final class SnapshotRules {
         }
     }
 
-    /** What goes is covered (D6), and what went does not come back (D1). */
+    /** Compacted entries must be covered by a snapshot (D6), and must not reappear (D1). */
     void onReady(Ready ready, long base) {
         long covered = view.store().covered();
         long dropped = ready.snapshots().compactTo();

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a server may find on its disk when it comes back: what was durable, and after it the beginning of what was being
- * written, in that order; and if the newest snapshot is not of that log, nothing but the snapshot. Nothing else was ever
- * there. A store that was just made holds nothing, or a snapshot that it was made from.
+ * Checks the state that a server finds on restart: everything that was durable, followed by a prefix of the writes in
+ * progress. If the newest snapshot conflicts with that log, only the snapshot remains. A new store is empty, or holds
+ * the snapshot from which it was created.
  *
- * <p>If its disk was damaged, it may find less: the beginning of the log, or nothing but a snapshot, as long as it knows up to
- * where it once had it.
+ * <p>After corruption the server may find less, a prefix of the log or only a snapshot, provided that it knows where
+ * its log used to end.
  */
 final class StartRules {
 
@@ -60,7 +60,7 @@ final class StartRules {
         return snapshot.map(SnapshotInfo::index).orElse(0L);
     }
 
-    /** Checks it, and lets the server begin with it. */
+    /** Checks the recovered state and initializes the server's view with it. */
     void start() {
         view.end();
         if (!view.hasLived || view.store().id != storeId) {
@@ -121,7 +121,7 @@ final class StartRules {
         }
     }
 
-    /** A store that drops its log for a snapshot of a later term than it knew is in that term. */
+    /** A store that drops its log for a snapshot of a later term adopts that term. */
     private boolean isOfSnapshot() {
         return snapshot.isPresent()
                 && state.currentTerm() == snapshot.get().last().term()
@@ -175,8 +175,8 @@ final class StartRules {
     }
 
     /**
-     * Whether the store finds this when it has held that log, of which damage may have left less; then the store speaks for what
-     * it held, until it is whole again.
+     * Whether the recovered state is consistent with this earlier log, allowing for corruption. The store then still
+     * counts for the lost entries until it is repaired.
      */
     private boolean isWhatIsFound(LogMirror held) {
         StoreView store = view.store();
@@ -195,8 +195,8 @@ final class StartRules {
     }
 
     /**
-     * The log as it was once: what stands in a file before the damage may have been replaced by what stood behind it. It was
-     * this server's log all the same, and what a leader says replaces it once more.
+     * Whether the recovered log is an older version of this one: entries before the corruption may have been
+     * overwritten by records after it. The server did once hold that log, and a leader will overwrite it again.
      */
     private boolean isWhatIsLeft(LogMirror held) {
         boolean anew = found.last() == covered() && base.index() == covered();

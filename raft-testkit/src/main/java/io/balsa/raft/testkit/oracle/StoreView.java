@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the store of a server would give back now: term and vote, the votes of earlier terms, the log, the newest snapshot.
- * A server whose disk is wiped comes back with another store, which has promised nothing.
+ * The durable contents of a server's store: term and vote, the votes of earlier terms, the log and the newest snapshot.
+ * A wiped server restarts with a new, empty store.
  *
- * <p>A store that has lost entries to damage still speaks for them, as long as its server takes no part in elections; when it
- * does again, a leader must have given back whatever of them is committed.
+ * <p>A store that lost entries to corruption still counts for them while its server stays out of elections. Before it
+ * votes again, a leader must have restored those that are committed.
  *
- * <p>A snapshot counts as soon as it is durable, even before the log goes on after it: a store that is opened finishes that.
+ * <p>A snapshot counts as soon as it is durable, even before the log is reset to follow it, because opening the store
+ * completes that step.
  */
 final class StoreView {
 
@@ -26,14 +27,16 @@ final class StoreView {
     final long id;
     final LogMirror log;
     private final CommittedLog canon;
-    private final Map<Long, NodeId> votes = new HashMap<>(); // by term; looked up only
+    private final Map<Long, NodeId> votes = new HashMap<>(); // by term; never iterated
     private HardState state = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
-    private long droppable; // up to here the storage was told that it may let go of entries
-    private long acknowledged; // up to here it has told a leader that it has the leader's entries
+    private long droppable; // the storage may compact up to this index
+    private long acknowledged; // the last index acknowledged to a leader
     private long acknowledgedHash;
-    private LogPosition promised = LogPosition.ZERO; // up to where it was before it was damaged; it remembers that
-    private final List<LogMirror> lost = new ArrayList<>(); // what it held then, as long as it is not whole
+    private LogPosition promised =
+            LogPosition.ZERO; // the end of the log before the corruption, which the store remembers
+    private final List<LogMirror> lost =
+            new ArrayList<>(); // the logs held before the corruption, until the repair ends
     private boolean mending;
 
     /** An empty store of a server that knows this membership. */
@@ -52,7 +55,7 @@ final class StoreView {
         return state.currentTerm();
     }
 
-    // --- what it holds ---
+    // --- contents ---
 
     /** The newest snapshot. */
     Optional<SnapshotInfo> snapshot() {
@@ -64,7 +67,7 @@ final class StoreView {
         return snapshot.isPresent() ? snapshot.get().index() : 0;
     }
 
-    /** Whether the log would be kept; else it is dropped for the snapshot, which it does not reach or contradicts. */
+    /** Whether the log survives a restart. It is dropped if it ends before the snapshot or conflicts with it. */
     private boolean isLogKept() {
         return snapshot.isEmpty() || log.hasCommitted(covered());
     }
@@ -86,12 +89,15 @@ final class StoreView {
         return index <= last() && hashAt(index) == hash;
     }
 
-    /** Whether nobody can be elected against this, for all that this store has to say: it holds it, or has lost it. */
+    /**
+     * Whether this store prevents the election of a leader without this entry: it holds the entry, or lost it and is
+     * under repair.
+     */
     boolean speaksFor(long index, long hash) {
         return holds(index, hash) || (!lost.isEmpty() && lost.stream().anyMatch(log -> log.has(index, hash)));
     }
 
-    /** Whether it was written, even if the newest snapshot, which nobody has been told of yet, takes its place. */
+    /** Whether the entry was written, even if a snapshot that has not been reported yet replaces it. */
     boolean isWritten(long index, long hash) {
         return holds(index, hash) || log.has(index, hash);
     }
@@ -100,9 +106,9 @@ final class StoreView {
         return candidate.equals(votes.get(inTerm));
     }
 
-    // --- what it has lost ---
+    // --- losses ---
 
-    /** Damage has taken what comes after its end. */
+    /** Records that corruption destroyed the entries after the current end of the log. */
     void damaged(LogPosition upTo, LogMirror held) {
         promised = upTo;
         LogMirror copy = new LogMirror(
@@ -112,12 +118,12 @@ final class StoreView {
         mending = true;
     }
 
-    /** Whether it has lost entries that nobody has given back yet. */
+    /** Whether it has lost entries that are not yet restored. */
     boolean isMending() {
         return mending;
     }
 
-    /** Up to where it is said to reach or have reached, if it is opened with that log. */
+    /** The position that the store must report as its current or former end, if it is opened with this log. */
     LogPosition promisedWith(LogMirror found) {
         LogPosition there = found.position();
         return there.isAtLeastAsUpToDateAs(promised) ? there : promised;
@@ -157,7 +163,7 @@ final class StoreView {
         mending = false;
     }
 
-    // --- what it takes ---
+    // --- writes ---
 
     /** Term and vote are durable. */
     void hold(HardState next) {
@@ -175,14 +181,16 @@ final class StoreView {
         }
     }
 
-    /** Entries are durable. Those that they replace are gone, and so is what was acknowledged of them: a later leader's will. */
+    /**
+     * Records durable entries. A later leader has overruled those that they replace, so their acknowledgements lapse.
+     */
     void hold(EntryRun run, long[] hashes) {
         log.append(run, hashes);
         forgetAcknowledged(run.firstIndex() - 1);
         mend();
     }
 
-    /** A snapshot stands for the log up to its end, durably. */
+    /** Records that a snapshot has durably replaced the log up to its last index. */
     void install(SnapshotInfo installed) {
         mayDrop(installed.index());
         if (!log.hasCommitted(installed.index())) {
@@ -206,12 +214,12 @@ final class StoreView {
         }
     }
 
-    /** Entries up to this index may go. */
+    /** Allows compaction up to this index. */
     void mayDrop(long index) {
         droppable = Math.max(droppable, index);
     }
 
-    // --- what it has told, and what must come back ---
+    // --- acknowledgements and restarts ---
 
     void acknowledge(long index) {
         if (index > acknowledged && index <= last()) {
@@ -228,7 +236,7 @@ final class StoreView {
         return index <= droppable;
     }
 
-    /** It was opened, and that is what it holds from now on. */
+    /** Resets the view to the state found on opening. */
     void reopened(HardState foundState, LogMirror found, Optional<SnapshotInfo> foundSnapshot) {
         hold(foundState);
         log.copyFrom(found);

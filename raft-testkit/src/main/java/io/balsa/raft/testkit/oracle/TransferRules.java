@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks leadership transfers (section 3.10, ADR 103). A leader refuses commands for a transfer only after its target has answered as
- * able to serve, gives up if that takes an election timeout, and accepts no commands once it has asked the target (L2). It asks a
- * voter that has all of its log (L4), and from then on it has no lease in this term (R3).
+ * Checks leadership transfers (section 3.10, ADR 103). A leader refuses commands for a transfer only after its target
+ * has replied that it can serve, gives up if that takes an election timeout, and accepts no commands once it has asked
+ * the target (L2). It asks a voter that has all of its log (L4), and from then on it has no lease in this term (R3).
  */
 final class TransferRules {
 
@@ -45,8 +45,8 @@ final class TransferRules {
     private final long timeoutNanos;
     private final Map<Long, Pending> wanted = new TreeMap<>();
     private long nowNanos;
-    private long handedOverTerm; // the last term in which it has asked another to lead
-    private long mustHave; // what whoever is asked must have
+    private long handedOverTerm; // the last term in which it sent TimeoutNow
+    private long mustHave; // the last index that the target must have
 
     TransferRules(ServerView view, long timeoutNanos) {
         this.view = view;
@@ -58,12 +58,12 @@ final class TransferRules {
         handedOverTerm = 0;
     }
 
-    /** Whether it still leads and has not answered a request. */
+    /** Whether it is still leader and has a transfer request pending. */
     boolean isUnderWay() {
         return !wanted.isEmpty();
     }
 
-    /** Whether it has asked another to lead, in this term. */
+    /** Whether it has sent TimeoutNow in this term. */
     boolean hasHandedOver(long term) {
         return handedOverTerm == term;
     }
@@ -80,7 +80,7 @@ final class TransferRules {
         }
     }
 
-    /** The core wants this done; its entries are in the log, which ended here before. */
+    /** Checks a Ready. Its entries are already in the log, which ended at {@code lastBefore}. */
     void onReady(Ready ready, boolean stillLeads, long lastBefore) {
         boolean ended = false;
         boolean leased = false;
@@ -119,7 +119,7 @@ final class TransferRules {
         }
     }
 
-    /** A hand-over that fails may be followed by a new search, during which commands are accepted again. */
+    /** A failed transfer may be followed by a new search, during which commands are accepted again. */
     private void checkPause(Pending pending, Ready ready, boolean paused) {
         boolean votes = view.electorate().membership().voters().contains(view.id);
         boolean overdue = nowNanos - pending.nanos >= timeoutNanos;
@@ -142,7 +142,10 @@ final class TransferRules {
         }
     }
 
-    /** What may have been appended after the other one was asked: the end of a joint phase, or what a later leader says. */
+    /**
+     * Excludes the entries that may be appended after TimeoutNow: the end of a joint phase, or a later leader's
+     * entries.
+     */
     private long endOfCommands(long term, long lastBefore) {
         long index = view.log.last();
         while (index > lastBefore
@@ -152,7 +155,7 @@ final class TransferRules {
         return index;
     }
 
-    /** It is about to ask another server to lead. */
+    /** Checks a TimeoutNow that is about to be sent. */
     void onSent(TimeoutNow request, ServerView target) {
         Electorate electorate = view.electorate();
         boolean isFit = electorate.membership().voters().contains(target.id)

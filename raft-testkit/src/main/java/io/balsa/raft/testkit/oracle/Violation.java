@@ -1,29 +1,25 @@
 package io.balsa.raft.testkit.oracle;
 
-/** Something that must always hold does not. */
+/** Thrown when an invariant is violated. */
 public class Violation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final String invariant;
 
-    /**
-     * Of the invariant with this name.
-     */
+    /** Creates a violation of the named invariant. */
     public Violation(String invariant, String what) {
         super(invariant + ": " + what);
         this.invariant = invariant;
     }
 
-    /**
-     * Of the invariant with this name, as an exception shows.
-     */
+    /** Creates a violation of the named invariant, revealed by an exception. */
     public Violation(String invariant, String what, Throwable cause) {
         super(invariant + ": " + what, cause);
         this.invariant = invariant;
     }
 
-    /** Which one: S1, S2, … as in the list of invariants. */
+    /** The invariant's name, such as S1; see {@code docs/correctness.md}. */
     public String invariant() {
         return invariant;
     }

@@ -1,6 +1,3 @@
-/**
- * What must always hold of a cluster, checked while it runs by somebody who sees all of it, which no server does. Not
- * exported.
- */
+/** Checks the invariants of a running cluster, with a global view that no server has. Not exported. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.oracle;

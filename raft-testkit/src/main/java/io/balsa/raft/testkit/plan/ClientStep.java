@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 /**
  * A client's next request.
+ *
  * @param pauseNanos the delay before it is sent
  * @param server the target server, counted from 1
  * @param chance the seed of its content

@@ -2,24 +2,16 @@ package io.balsa.raft.testkit.plan;
 
 import java.util.List;
 
-/**
- * The external decisions of a run. Every method is deterministic: the same arguments give the same result.
- */
+/** The external decisions of a run. Every method is deterministic: the same arguments give the same result. */
 public interface Decisions extends Fates {
 
-    /**
-     * The number of a client's first step in the liveness phase. These steps show that the cluster makes progress.
-     */
+    /** The number of a client's first step in the liveness phase. These steps show that the cluster makes progress. */
     long FIRST_STEP_OF_PEACE = 1_000_001;
 
-    /**
-     * The scheduled faults, in time order.
-     */
+    /** The scheduled faults, in time order. */
     List<Strike> strikes();
 
-    /**
-     * The admin actions, in time order.
-     */
+    /** The admin actions, in time order. */
     List<Errand> errands();
 
     /** The {@code number}th step of a client, both counted from 1. A step with a negative server is left out. */

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 /**
  * A scheduled action of the operator.
+ *
  * @param number its position among the run's actions, from 1
  * @param atNanos the virtual time at which it is due
  * @param asked the target server, counted from 1, or {@link #LEADER}
@@ -11,9 +12,7 @@ package io.balsa.raft.testkit.plan;
  */
 public record Errand(int number, long atNanos, Act act, int asked, Moment moment, long withinNanos, long chance) {
 
-    /**
-     * Stands for the leader at the time of the action.
-     */
+    /** Stands for the leader at the time of the action. */
     public static final int LEADER = 0;
 
     @Override

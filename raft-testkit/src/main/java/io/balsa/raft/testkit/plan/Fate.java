@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 /**
  * What the network does to a message.
+ *
  * @param lost whether it is dropped
  * @param delayNanos the delivery delay
  * @param againNanos the delay of a duplicate; negative for none

@@ -1,28 +1,20 @@
 package io.balsa.raft.testkit.plan;
 
-/**
- * The kinds of injected faults. Each seed enables some of them.
- */
+/** The kinds of injected faults. Each seed enables some of them. */
 public enum Fault {
     /** A machine or process dies between two duty cycles of its agents. */
     CRASH,
     /** An operator closes a node and starts it again. */
     RESTART,
-    /**
-     * The power fails during a disk operation, in the middle of a duty cycle.
-     */
+    /** The power fails during a disk operation, in the middle of a duty cycle. */
     POWER_CUT,
     /** A sync fails; what it should have made durable is lost with the next crash of the machine. */
     SYNC_FAILURE,
     /** A read or a write fails. */
     IO_ERROR,
-    /**
-     * The disk is full for a while.
-     */
+    /** The disk is full for a while. */
     DISK_FULL,
-    /**
-     * A bit of synced data flips while the machine is down. Never hits a quorum.
-     */
+    /** A bit of synced data flips while the machine is down. Never hits a quorum. */
     BIT_ROT,
     /**
      * A disk is wiped while the machine is down. Never hits a quorum, or a store whose id the cluster has not recorded.
@@ -30,64 +22,40 @@ public enum Fault {
     WIPE,
     /** The disk takes very long for one sync. */
     STALL,
-    /**
-     * A process pauses, as in a long garbage collection, while its sockets keep accepting data.
-     */
+    /** A process pauses, as in a long garbage collection, while its sockets keep accepting data. */
     PAUSE,
     /**
-     * A leader that only clients can reach pauses while several others lead in turn. It receives all their messages at once when it resumes.
+     * A leader that only clients can reach pauses while several others lead in turn. It receives all their messages at
+     * once when it resumes.
      */
     OVERSLEEP,
-    /**
-     * The servers are split into two halves, or into a minority and a majority.
-     */
+    /** The servers are split into two halves, or into a minority and a majority. */
     SPLIT,
-    /**
-     * One server can neither send nor receive.
-     */
+    /** One server can neither send nor receive. */
     ISOLATION,
-    /**
-     * One server can send but not receive.
-     */
+    /** One server can send but not receive. */
     DEAFNESS,
-    /**
-     * One server can receive but not send.
-     */
+    /** One server can receive but not send. */
     MUTENESS,
-    /**
-     * Two halves cannot reach each other, and one server reaches both.
-     */
+    /** Two halves cannot reach each other, and one server reaches both. */
     BRIDGE,
-    /**
-     * Each server reaches only its neighbours in a ring, so each sees a different majority.
-     */
+    /** Each server reaches only its neighbours in a ring, so each sees a different majority. */
     RING,
-    /**
-     * Random links are cut, in random directions.
-     */
+    /** Random links are cut, in random directions. */
     HOLES,
-    /**
-     * A server is repeatedly partitioned and reconnected.
-     */
+    /** A server is repeatedly partitioned and reconnected. */
     FLAPPING,
-    /**
-     * A link holds all messages for a while, and then delivers them.
-     */
+    /** A link holds all messages for a while, and then delivers them. */
     CLOG,
-    /**
-     * Each new leader is partitioned or crashes soon after its election.
-     */
+    /** Each new leader is partitioned or crashes soon after its election. */
     HUNT,
-    /**
-     * Two leaders alternate, to provoke figure 3.7 of the dissertation.
-     */
+    /** Two leaders alternate, to provoke figure 3.7 of the dissertation. */
     FIGURE_8,
-    /**
-     * A transport falsely reports that a peer is unreachable.
-     */
+    /** A transport falsely reports that a peer is unreachable. */
     FALSE_ALARM,
     /**
-     * A transport falsely reports that a peer's process is gone, often the leader's. Much more frequent than other faults.
+     * A transport falsely reports that a peer's process is gone, often the leader's. Much more frequent than other
+     * faults.
      */
     FALSE_DEATH;
 
@@ -107,9 +75,7 @@ public enum Fault {
         };
     }
 
-    /**
-     * Whether it is a network fault.
-     */
+    /** Whether it is a network fault. */
     public boolean isOfNetwork() {
         return isPartition() || this == CLOG;
     }

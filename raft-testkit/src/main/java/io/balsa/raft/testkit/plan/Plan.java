@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The options of a run, drawn from its seed. This is swarm testing: each run enables only some kinds of faults, at its own rates, so that rare combinations dominate some runs.
+ * The options of a run, drawn from its seed. This is swarm testing: each run enables only some kinds of faults, at its
+ * own rates, so that rare combinations dominate some runs.
+ *
  * @param seed the source of all random choices
  * @param founding the initial membership, with servers numbered from 1
  * @param config the configuration of every node
@@ -57,9 +59,7 @@ public record Plan(
     private static final Set<Fault> MILD = EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
     private static final int MOST_DRIFT_WITH_LEASES = 40_000;
 
-    /**
-     * Puts the faults in enum order, because the schedule is drawn from this set.
-     */
+    /** Puts the faults in enum order, because the schedule is drawn from this set. */
     public Plan {
         faults = Collections.unmodifiableSet(new TreeSet<>(faults));
         traits = Collections.unmodifiableSet(new TreeSet<>(traits));
@@ -107,9 +107,7 @@ public record Plan(
         return traits;
     }
 
-    /**
-     * Returns a copy with faults that must not interrupt progress: few lost messages and few servers down.
-     */
+    /** Returns a copy with faults that must not interrupt progress: few lost messages and few servers down. */
     private Plan gentle() {
         Weather mild = new Weather(20_000, 5_000_000, weather.inOrder(), Math.min(weather.loss(), 0.05), 0, 0, 0);
         Tempo longer = new Tempo(100 * SECOND, 2 * SECOND, 4, SECOND / 5, tempo.sessionPercent(), false, false);
@@ -120,15 +118,14 @@ public record Plan(
         return with(members(3 + 2 * (int) (seed & 1), 0)).with(few).with(mild).with(longer);
     }
 
-    /**
-     * Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue.
-     */
+    /** Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue. */
     public boolean isGentle() {
         return weather.loss() <= 0.05 && weather.lateness() == 0 && !tempo.quietTail() && MILD.containsAll(faults);
     }
 
     /**
-     * Returns a copy that makes figure 3.7 of the dissertation likely: leaders fail in quick succession, and entries are sent one at a time.
+     * Returns a copy that makes figure 3.7 of the dissertation likely: leaders fail in quick succession, and entries
+     * are sent one at a time.
      */
     private Plan hunted() {
         SnapshotConfig rare =
@@ -196,9 +193,7 @@ public record Plan(
                 Set.of());
     }
 
-    /**
-     * A tight bound on the relative drift of two clocks that each drift by up to {@code driftPpm}.
-     */
+    /** A tight bound on the relative drift of two clocks that each drift by up to {@code driftPpm}. */
     private static double boundOf(int driftPpm) {
         return (1 + 21L * driftPpm / 10_000) / 1000.0;
     }
@@ -235,44 +230,32 @@ public record Plan(
         return plan.with(members(servers, 0)).with(new Upkeep(0, plan.upkeep.acts(), plan.upkeep.errandNanos()));
     }
 
-    /**
-     * Returns a copy with this initial membership.
-     */
+    /** Returns a copy with this initial membership. */
     public Plan with(Membership servers) {
         return new Plan(seed, servers, config, faults, weather, tempo, driftPpm, sizes, upkeep, traits);
     }
 
-    /**
-     * Returns a copy with these faults.
-     */
+    /** Returns a copy with these faults. */
     public Plan with(Set<Fault> others) {
         return new Plan(seed, founding, config, others, weather, tempo, driftPpm, sizes, upkeep, traits);
     }
 
-    /**
-     * Returns a copy with this network profile.
-     */
+    /** Returns a copy with this network profile. */
     public Plan with(Weather other) {
         return new Plan(seed, founding, config, faults, other, tempo, driftPpm, sizes, upkeep, traits);
     }
 
-    /**
-     * Returns a copy with these rates.
-     */
+    /** Returns a copy with these rates. */
     public Plan with(Tempo other) {
         return new Plan(seed, founding, config, faults, weather, other, driftPpm, sizes, upkeep, traits);
     }
 
-    /**
-     * Returns a copy with this operator profile.
-     */
+    /** Returns a copy with this operator profile. */
     public Plan with(Upkeep other) {
         return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, other, traits);
     }
 
-    /**
-     * Returns a copy with these traits.
-     */
+    /** Returns a copy with these traits. */
     public Plan withTraits(Set<Trait> others) {
         return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, upkeep, others);
     }
@@ -292,9 +275,7 @@ public record Plan(
         return 2 * config.electionTimeout().toNanos();
     }
 
-    /**
-     * A membership with this many voters and learners, numbered from 1.
-     */
+    /** A membership with this many voters and learners, numbered from 1. */
     public static Membership members(int voters, int learners) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         TreeSet<NodeId> voting = new TreeSet<>();
@@ -307,9 +288,7 @@ public record Plan(
         return new Membership(members, voting, new TreeSet<>(), learning);
     }
 
-    /**
-     * The seeds given to a joining node: the other voters, without the details that it cannot know.
-     */
+    /** The seeds given to a joining node: the other voters, without the details that it cannot know. */
     public static Membership without(Membership membership, NodeId joining) {
         List<Member> greeters = membership.voters().stream()
                 .filter(id -> !id.equals(joining))

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * Derives all decisions from a plan's seed.
- */
+/** Derives all decisions from a plan's seed. */
 public final class SeededDecisions implements Decisions {
 
     private static final long SECOND = 1_000_000_000L;
@@ -45,9 +43,7 @@ public final class SeededDecisions implements Decisions {
         return strikes;
     }
 
-    /**
-     * False reports are harmless, so there can be many. Adding them does not change the other faults.
-     */
+    /** False reports are harmless, so there can be many. Adding them does not change the other faults. */
     private void addFalseDeaths(List<Strike> strikes) {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
         long most = draws.logUniform(SECOND / 10, 2 * SECOND);

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 /**
  * A fault and the time at which it is injected.
+ *
  * @param number its position among the run's faults, from 1
  * @param atNanos the virtual time of injection
  * @param victim the target server, counted from 1, or {@link #LEADER}
@@ -10,9 +11,7 @@ package io.balsa.raft.testkit.plan;
  */
 public record Strike(int number, long atNanos, Fault fault, int victim, long lastsNanos, long chance) {
 
-    /**
-     * Stands for the leader at the time of the fault.
-     */
+    /** Stands for the leader at the time of the fault. */
     public static final int LEADER = 0;
 
     @Override

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.plan;
 
 /**
  * The durations and rates of a run.
+ *
  * @param chaosNanos the length of the chaos phase
  * @param strikeNanos the mean time between faults
  * @param clients the number of clients
@@ -19,9 +20,7 @@ public record Tempo(
         boolean quietTail,
         boolean stability) {
 
-    /**
-     * Returns a copy with this percentage of session commands.
-     */
+    /** Returns a copy with this percentage of session commands. */
     public Tempo withSessions(int percent) {
         return new Tempo(chaosNanos, strikeNanos, clients, clientPauseNanos, percent, quietTail, stability);
     }

@@ -6,20 +6,17 @@ import java.util.TreeSet;
 
 /**
  * The operator's behaviour in a run.
+ *
  * @param spares the number of servers outside the initial membership, which run and wait to be added
  * @param acts the enabled kinds of actions
  * @param errandNanos the mean time between actions
  */
 public record Upkeep(int spares, Set<Act> acts, long errandNanos) {
 
-    /**
-     * No actions and no spare servers.
-     */
+    /** No actions and no spare servers. */
     public static final Upkeep NONE = new Upkeep(0, Set.of(), 1_000_000_000L);
 
-    /**
-     * Puts the kinds in enum order, because actions are drawn from this set.
-     */
+    /** Puts the kinds in enum order, because actions are drawn from this set. */
     public Upkeep {
         acts = Collections.unmodifiableSet(new TreeSet<>(acts));
     }

@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.Draws;
 
 /**
  * The delays and fault rates of all links.
+ *
  * @param leastDelayNanos the minimum delay
  * @param mostDelayNanos the maximum delay of a message that is not late
  * @param inOrder whether a link preserves order, apart from late and duplicated messages
@@ -21,22 +22,16 @@ public record Weather(
         double lateness,
         double staleness) {
 
-    /**
-     * A short delay and no faults.
-     */
+    /** A short delay and no faults. */
     public static final Weather FAIR = new Weather(20_000, 200_000, true, 0, 0, 0, 0);
 
-    /**
-     * A message delayed for longer than this does not block those behind it.
-     */
+    /** A message delayed for longer than this does not block those behind it. */
     public static final long LATE_NANOS = 50_000_000L;
 
     private static final long LATEST_NANOS = 6_000_000_000L;
     private static final long STALEST_NANOS = 60_000_000_000L;
 
-    /**
-     * Draws the fate of one message.
-     */
+    /** Draws the fate of one message. */
     Fate fate(Draws chance) {
         if (chance.chance(loss)) {
             return Fate.LOST;

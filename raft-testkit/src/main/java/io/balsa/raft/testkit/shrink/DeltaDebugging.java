@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds few of many things that still do what all of them do: Zeller's ddmin, without its look at single parts. */
+/** Finds a small sublist that still satisfies a predicate: Zeller's ddmin, testing complements only. */
 final class DeltaDebugging {
 
     private DeltaDebugging() {}
 
-    /** Things of which none can be left out, or of which leaving out was given up: whoever asks says no from then on. */
+    /**
+     * Returns a sublist from which no element can be removed. To stop early, the predicate returns false from then on.
+     */
     static <T> List<T> minimize(List<T> all, Predicate<List<T>> isEnough) {
         if (all.isEmpty() || isEnough.test(List.of())) {
             return List.of();

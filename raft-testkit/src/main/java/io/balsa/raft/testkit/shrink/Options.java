@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The options of a plan as keys and values. One that is not given has the value that troubles least. */
+/** A plan's options as keys and values. A missing option takes its most benign value. */
 final class Options {
 
     private static final String NONE = "none";
@@ -31,7 +31,7 @@ final class Options {
         this.values = new LinkedHashMap<>(values);
     }
 
-    /** Those of a quiet run of this seed with three voters. */
+    /** The options of a fault-free run of this seed with three voters. */
     static Options quiet(long seed) {
         Map<String, String> values = new LinkedHashMap<>();
         values.put("seed", Long.toString(seed));
@@ -137,7 +137,7 @@ final class Options {
         values.put("stability", Boolean.toString(tempo.stability()));
     }
 
-    /** All of them, in the order in which they are written. */
+    /** All options, in the order in which they are written. */
     Map<String, String> values() {
         return Collections.unmodifiableMap(values);
     }
@@ -146,7 +146,7 @@ final class Options {
         return values.getOrDefault(key, "");
     }
 
-    /** The same with another value. */
+    /** Returns a copy with this value. */
     Options with(String key, String value) {
         if (!values.containsKey(key)) {
             throw new IllegalArgumentException("option " + key + " is not known; there are " + values.keySet());
@@ -157,7 +157,7 @@ final class Options {
         return other;
     }
 
-    /** Whoever reads a file wants to know at once which line is wrong. */
+    /** Validates an option as it is read, so that an error can name its line. */
     private void check(String key) {
         String value = get(key);
         boolean isFlag = List.of("true", "false").contains(quiet(0).get(key));
@@ -174,14 +174,14 @@ final class Options {
         }
     }
 
-    /** The same in this weather. */
+    /** Returns a copy with this network profile. */
     Options with(Weather weather) {
         Options other = new Options(values);
         putWeather(other.values, weather);
         return other;
     }
 
-    /** The same with these settings of the nodes. */
+    /** Returns a copy with this node configuration. */
     Options with(RaftConfig config) {
         Options other = new Options(values);
         putConfig(other.values, config);

@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Takes down what another decides. */
+/** Records the decisions of a delegate. */
 public final class RecordedDecisions implements Decisions {
 
     private final Decisions decisions;
     private final SortedMap<StepName, ClientStep> steps = new TreeMap<>();
     private final SortedMap<MessageName, Fate> fates = new TreeMap<>();
 
-    /** Nobody has asked yet. */
     public RecordedDecisions(Decisions decisions) {
         this.decisions = decisions;
     }
@@ -48,7 +47,7 @@ public final class RecordedDecisions implements Decisions {
         return step;
     }
 
-    /** All that was decided so far, as the scenario of a run that came to its end at this time. */
+    /** The decisions so far, as the scenario of a run that ended at this time. */
     public Scenario scenario(Plan plan, String expects, long endNanos) {
         List<Strike> strikes = decisions.strikes().stream()
                 .filter(strike -> strike.atNanos() <= endNanos)
@@ -59,12 +58,12 @@ public final class RecordedDecisions implements Decisions {
         return new Scenario(expects, plan, strikes, errands, steps, fates);
     }
 
-    /** Whether anybody has asked for this step. */
+    /** Whether the run requested this step. */
     boolean hasDecided(StepName step) {
         return steps.containsKey(step);
     }
 
-    /** Whether anybody has asked for the fate of this message. */
+    /** Whether the run requested the fate of this message. */
     boolean hasDecided(MessageName message) {
         return fates.containsKey(message);
     }

@@ -18,15 +18,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A run of which everything that is decided from outside is written down. What clients do in peace is not: it is what shows
- * that the cluster is alive, and the seed draws it, as it draws the fate of each message that is not named.
+ * A run with its external decisions listed explicitly. The seed still draws the client steps of the liveness phase, and
+ * the fates of unlisted messages.
  *
  * @param expects the invariant that it violates, or once did; empty if none
  * @param plan the options
- * @param strikes by time
- * @param errands of the operator, by time
- * @param steps of clients during the chaos; all others are left out
- * @param fates of messages, where the weather of the plan does not decide
+ * @param strikes the scheduled faults, in time order
+ * @param errands the admin actions, in time order
+ * @param steps the client steps of the chaos phase; unlisted ones are skipped
+ * @param fates the message fates that override the plan's network profile
  */
 public record Scenario(
         String expects,
@@ -44,42 +44,41 @@ public record Scenario(
         fates = Collections.unmodifiableSortedMap(new TreeMap<>(fates));
     }
 
-    /** The same with other options. */
+    /** Returns a copy with this plan. */
     public Scenario with(Plan other) {
         return new Scenario(expects, other, strikes, errands, steps, fates);
     }
 
-    /** The same with other strikes. */
+    /** Returns a copy with these scheduled faults. */
     public Scenario with(List<Strike> others) {
         return new Scenario(expects, plan, others, errands, steps, fates);
     }
 
-    /** The same with other errands of the operator. */
+    /** Returns a copy with these admin actions. */
     public Scenario withErrands(List<Errand> others) {
         return new Scenario(expects, plan, strikes, others, steps, fates);
     }
 
-    /** The same with other steps of clients. */
+    /** Returns a copy with these client steps. */
     public Scenario withSteps(SortedMap<StepName, ClientStep> others) {
         return new Scenario(expects, plan, strikes, errands, others, fates);
     }
 
-    /** The same with other fates of messages. */
+    /** Returns a copy with these message fates. */
     public Scenario withFates(SortedMap<MessageName, Fate> others) {
         return new Scenario(expects, plan, strikes, errands, steps, others);
     }
 
-    /** How much is decided in it. */
+    /** The number of listed decisions. */
     public int size() {
         return strikes.size() + errands.size() + steps.size() + fates.size();
     }
 
-    /** What it decides. */
     public Decisions decisions() {
         return new Scripted();
     }
 
-    /** Lets it happen. */
+    /** Runs the scenario. */
     public ClusterRun.Result run(Function<Plan, Workload> workloads, Optional<Story> story) {
         return new ClusterRun(plan, decisions(), workloads.apply(plan), story).run();
     }
@@ -104,7 +103,7 @@ public record Scenario(
             return fate != null ? fate : seeded.fate(link, kind, number);
         }
 
-        /** A client takes its time over a step that is left out, too, so that the others are not shifted by much. */
+        /** A skipped step still takes time, so that later steps do not shift much. */
         @Override
         public ClientStep step(int client, long number) {
             ClientStep drawn = seeded.step(client, number);

@@ -61,7 +61,7 @@ public final class ScenarioText {
 
     // --- writing ---
 
-    /** This scenario; the comment, if any, comes first. */
+    /** Formats a scenario, after the comment if there is one. */
     public static String write(Scenario scenario, String comment) {
         StringBuilder text = new StringBuilder();
         comment.lines().forEach(line -> text.append("# ").append(line).append('\n'));
@@ -89,7 +89,7 @@ public final class ScenarioText {
                 + Seconds.text(errand.withinNanos()) + " chance " + errand.chance();
     }
 
-    /** A server; 0 is whoever leads, for those who strike as for those who ask. */
+    /** Formats the target of a fault or admin action; 0 stands for the leader. */
     private static String who(int number) {
         return number == Strike.LEADER ? "leader" : Integer.toString(number);
     }
@@ -120,9 +120,9 @@ public final class ScenarioText {
     // --- reading ---
 
     /**
-     * The scenario that this text tells.
+     * Parses a scenario.
      *
-     * @throws IllegalArgumentException if a line is not understood; says which
+     * @throws IllegalArgumentException if a line is invalid; the message names it
      */
     public static Scenario read(String text) {
         ScenarioText reader = new ScenarioText();

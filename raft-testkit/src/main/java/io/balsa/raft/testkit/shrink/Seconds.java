@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.shrink;
 
 import java.math.BigDecimal;
 
-/** Times as people write them, to the nanosecond. */
+/** Formats and parses times as decimal seconds, with nanosecond precision. */
 final class Seconds {
 
     private static final int DIGITS = 9;
@@ -15,9 +15,9 @@ final class Seconds {
     }
 
     /**
-     * The other way round.
+     * Parses a time.
      *
-     * @throws IllegalArgumentException if it is no time
+     * @throws IllegalArgumentException if the text is not a time
      */
     static long nanos(String seconds) {
         try {
@@ -27,7 +27,7 @@ final class Seconds {
         }
     }
 
-    /** Refuses what is no number of any kind. */
+    /** Rejects text that is not a number. */
     static void requireNumber(String value) {
         try {
             var unused = new BigDecimal(value);

@@ -24,19 +24,19 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Makes a failing run small: calms the weather, leaves out strikes, steps of clients and fates of messages, shortens the
- * chaos and simplifies the options, as long as the same invariant is violated. The same run gets the same result, unless it
- * is given up for lack of time.
+ * Minimizes a failing run. It reduces network faults, removes scheduled faults, client steps and message fates,
+ * shortens the chaos phase and simplifies the options, as long as the same invariant is violated. The result is
+ * deterministic unless the time limit is reached.
  */
 public final class Shrinker {
 
     /**
-     * What it has come to.
+     * The result of shrinking.
      *
-     * @param scenario the smallest that was found
-     * @param result of its run
-     * @param runs how many were tried
-     * @param complete whether nothing more can be left out; else it was given up
+     * @param scenario the smallest scenario found
+     * @param result the result of its run
+     * @param runs the number of runs tried
+     * @param complete whether it is minimal; false if a limit was reached first
      */
     public record Shrunk(Scenario scenario, ClusterRun.Result result, int runs, boolean complete) {}
 
@@ -61,10 +61,10 @@ public final class Shrinker {
     private int runs;
 
     /**
-     * One that gives up after so many runs, or when there is no time left.
+     * Creates a shrinker that stops at a limit on runs or time.
      *
-     * @param workloads a fresh one for each run
-     * @param progress is told how it goes on
+     * @param workloads creates a new workload for each run
+     * @param progress receives progress messages
      */
     public Shrinker(
             Function<Plan, Workload> workloads, int maxRuns, BooleanSupplier outOfTime, Consumer<String> progress) {
@@ -74,7 +74,7 @@ public final class Shrinker {
         this.progress = progress;
     }
 
-    /** The run of a plan with all it decides, written down. */
+    /** Runs a plan and records its decisions. */
     public static Recorded record(Plan plan, Workload workload) {
         RecordedDecisions recorder = new RecordedDecisions(new SeededDecisions(plan));
         ClusterRun.Result result = new ClusterRun(plan, recorder, workload, Optional.empty()).run();
@@ -82,13 +82,13 @@ public final class Shrinker {
         return new Recorded(recorder.scenario(plan, expects, result.simulatedNanos()), result);
     }
 
-    /** A run, written down. */
+    /** A recorded run. */
     public record Recorded(Scenario scenario, ClusterRun.Result result) {}
 
     /**
-     * Makes the run of this plan small.
+     * Minimizes the run of this plan.
      *
-     * @return empty if nothing is violated in it
+     * @return empty if the run violates nothing
      */
     public Optional<Shrunk> shrink(Plan plan) {
         Recorded recorded = record(plan, workloads.apply(plan));
@@ -103,7 +103,7 @@ public final class Shrinker {
         return runs >= maxRuns || outOfTime.getAsBoolean();
     }
 
-    /** The smallest scenario so far, and what is tried to make it smaller. */
+    /** The smallest scenario so far, and the strategies for reducing it. */
     private final class Search {
 
         private final Weather weather; // of the failing run
@@ -132,7 +132,7 @@ public final class Shrinker {
             return new Shrunk(best, result, runs, !isSpent());
         }
 
-        /** What must become smaller for another round to be worth it. */
+        /** The size that must decrease for another round to be worthwhile. */
         private int measure() {
             return best.size();
         }
@@ -152,7 +152,7 @@ public final class Shrinker {
                     + " runs");
         }
 
-        /** Keeps a scenario if it violates the same, but for what nobody asked for in it. */
+        /** Keeps a candidate that violates the same invariant, without the decisions that its run did not use. */
         private boolean attempt(Scenario candidate) {
             if (isSpent()) {
                 return false;
@@ -184,7 +184,7 @@ public final class Shrinker {
             return scenario.with(strikes).withErrands(errands).withSteps(steps).withFates(fates);
         }
 
-        /** The calmest weather in which it still fails, and the fewest messages with a fate of their own. */
+        /** Finds the mildest network profile and the fewest explicit message fates that still fail. */
         private void calm() {
             if (best.fates().isEmpty()) {
                 return;
@@ -237,7 +237,9 @@ public final class Shrinker {
             return best.withFates(kept);
         }
 
-        /** The shortest chaos after which it fails, if it fails in peace; else nothing comes after the failure anyway. */
+        /**
+         * Shortens the chaos phase if the failure comes in the liveness phase. An earlier failure already ends the run.
+         */
         private void shorten() {
             long shortest = 0;
             long chaos = best.plan().tempo().chaosNanos();

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.shrink;
 
-/** Which step of a client, both counted from 1. */
+/** Identifies a step by its client and its number, both counted from 1. */
 public record StepName(int client, long number) implements Comparable<StepName> {
 
     @Override

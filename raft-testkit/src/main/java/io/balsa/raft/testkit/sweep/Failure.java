@@ -4,16 +4,15 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 
 /**
- * A seed under which something that must always hold did not.
+ * A seed whose run violated an invariant.
  *
- * @param plan of the run
- * @param event at which it showed, counted from the beginning of the run
- * @param simulatedNanos when it showed
- * @param violation of what
+ * @param plan the run's plan
+ * @param event the number of the event at which it was detected
+ * @param simulatedNanos the virtual time of that event
+ * @param violation the violation
  */
 public record Failure(Plan plan, long event, long simulatedNanos, Violation violation) {
 
-    /** The seed. */
     public long seed() {
         return plan.seed();
     }

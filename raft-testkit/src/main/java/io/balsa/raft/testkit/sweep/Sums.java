@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class Sums {
 
     /**
-     * How a run ended.
+     * The outcome of a run.
      *
-     * @param result what it has come to, unless an exception escaped
+     * @param result its result, unless an exception escaped
      */
     record Outcome(Optional<ClusterRun.Result> result, Optional<Failure> failure) {
 
@@ -26,7 +26,7 @@ final class Sums {
 
     private final Sweep.Request request;
     private final Sweep.Listener listener;
-    private final Map<Long, Outcome> early = new TreeMap<>(); // those that wait for a run before them
+    private final Map<Long, Outcome> early = new TreeMap<>(); // outcomes that wait for an earlier run
     private final Coverage coverage = new Coverage();
     private final List<Failure> failures = new ArrayList<>();
     private long next;
@@ -43,7 +43,7 @@ final class Sums {
         this.listener = listener;
     }
 
-    /** A run has ended: the one of the seed that stands at this place, counted from 0. */
+    /** Adds the outcome of the seed at this position, counted from 0. */
     synchronized void add(long place, Outcome outcome) {
         early.put(place, outcome);
         @Nullable Outcome due = early.remove(next);
@@ -75,7 +75,7 @@ final class Sums {
         cpuNanos += nanos;
     }
 
-    /** Whether nothing that is still to come matters. */
+    /** Whether the remaining runs can be skipped. */
     synchronized boolean isOver() {
         return over;
     }

@@ -12,49 +12,48 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs one seed after another, on several threads. What it comes to does not depend on how many there are: runs do not know
- * of one another, and are added up in the order of their seeds.
+ * Runs consecutive seeds on several threads. The result does not depend on the number of threads, because runs are
+ * independent and are summed in seed order.
  */
 public final class Sweep {
 
-    /** Carries out the run of a seed; called by several threads. */
+    /** Executes the run of a seed; called by several threads. */
     @FunctionalInterface
     public interface Engine {
 
-        /** The run of this seed, from its beginning. */
         ClusterRun.Result run(long seed);
     }
 
-    /** Follows a sweep. */
+    /** Observes a sweep. */
     public interface Listener {
 
-        /** A run is over; called in the order of the seeds, by whatever thread, one at a time. */
+        /** Called for each finished run, in seed order, on any thread but never concurrently. */
         default void onRun(ClusterRun.Result result) {}
 
-        /** A run has failed; called after {@link #onRun}, or instead of it if the run came to no result. */
+        /** Called for a failed run after {@link #onRun}, or instead of it if the run has no result. */
         default void onFailure(Failure failure) {}
 
-        /** So far the sweep has come; called a few times a second by the thread that started it. */
+        /** Called with the totals so far, a few times a second, on the thread that started the sweep. */
         default void onProgress(SweepResult soFar) {}
     }
 
     /**
-     * What to run.
+     * The seeds to run.
      *
      * @param from the first seed
-     * @param count how many follow one another
-     * @param threads how many run at a time
-     * @param stopAtFirst whether nothing after the first seed that fails matters
-     * @param mostNanos after how long no more are begun
+     * @param count the number of consecutive seeds
+     * @param threads the number of parallel runs
+     * @param stopAtFirst whether to stop at the first failing seed
+     * @param mostNanos the time after which no new run starts
      */
     public record Request(long from, long count, int threads, boolean stopAtFirst, long mostNanos) {
 
-        /** All of them, however long it takes. */
+        /** Runs all seeds, without a time limit. */
         public Request(long from, long count, int threads) {
             this(from, count, threads, false, Long.MAX_VALUE);
         }
 
-        /** There must be something to run, and somebody to do it. */
+        /** Requires at least one seed and one thread. */
         public Request {
             if (count < 1 || threads < 1) {
                 throw new IllegalArgumentException(count + " seeds on " + threads + " threads");
@@ -77,12 +76,12 @@ public final class Sweep {
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private volatile long begun;
 
-    /** A sweep over the library's own registers. */
+    /** Creates a sweep with the built-in register workload. */
     public Sweep(Request request, Listener listener) {
         this(request, seed -> new ClusterRun(seed).run(), listener);
     }
 
-    /** A sweep that this engine carries out. */
+    /** Creates a sweep that runs on this engine. */
     public Sweep(Request request, Engine engine, Listener listener) {
         this.request = request;
         this.engine = engine;
@@ -90,7 +89,7 @@ public final class Sweep {
         sums = new Sums(request, listener);
     }
 
-    /** Runs the seeds, and returns when all are done or nothing more matters. */
+    /** Runs the seeds, and returns when all are done or the sweep stops early. */
     public SweepResult run() {
         begun = System.nanoTime();
         CountDownLatch done = new CountDownLatch(request.threads());
@@ -118,7 +117,8 @@ public final class Sweep {
         try {
             long before = threads.getCurrentThreadCpuTime();
             while (!isOver()) {
-                // Whoever has taken a place must fill it: runs at later places are not added up before.
+                // A thread that takes a position must report its outcome, or later runs are never
+                // summed.
                 long next = handedOut.getAndIncrement();
                 if (next >= request.count()) {
                     return;
@@ -128,7 +128,7 @@ public final class Sweep {
                 sums.addCpu(now - before);
                 before = now;
             }
-        } catch (RuntimeException | Error e) { // of the machine, or of this program: the runs' own are caught below
+        } catch (RuntimeException | Error e) { // a failure of the JVM or the sweep; those of runs are caught below
             broken.compareAndSet(null, e);
         } finally {
             done.countDown();

@@ -9,46 +9,45 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a sweep has come to. All but the two last depends on the seeds only.
+ * The result of a sweep. All components but the last two depend only on the seeds.
  *
- * @param seeds how many were run
- * @param volume how much happened in all of them
- * @param coverage what happened
- * @param failures by seed
- * @param wallNanos how long it took
- * @param cpuNanos for how long its threads were busy
+ * @param seeds the number of seeds run
+ * @param volume the totals over all runs
+ * @param coverage the coverage counters
+ * @param failures the failures, in seed order
+ * @param wallNanos the elapsed time
+ * @param cpuNanos the CPU time of its threads
  */
 public record SweepResult(
         long seeds, Volume volume, Coverage coverage, List<Failure> failures, long wallNanos, long cpuNanos) {
 
     /**
-     * How much happened.
+     * Totals over all runs.
      *
-     * @param simulatedNanos how much time has passed in the simulated worlds
-     * @param events how many things happened in them
-     * @param operations how many operations of clients were answered, in whatever way
-     * @param strikes how many strikes of the nemesis had a victim
-     * @param crashes how many processes or machines crashed
+     * @param simulatedNanos the virtual time
+     * @param events the events executed
+     * @param operations the client operations completed, with any outcome
+     * @param strikes the scheduled faults that hit a server
+     * @param crashes the process and machine crashes
      */
     public record Volume(long simulatedNanos, long events, long operations, long strikes, long crashes) {
 
-        /** How many operations clients got an answer to, for each simulated second. */
+        /** Completed client operations per simulated second. */
         public double operationsPerSecond() {
             return perSecond(operations, simulatedNanos);
         }
     }
 
-    /** From how many seeds on it says something that a thing did not happen at all. */
+    /** The number of seeds from which an event that never occurred counts as a shortfall. */
     public static final long LEAST_JUDGED = 500;
 
-    /** How many operations there must be in a simulated second. */
+    /** The minimum number of operations per simulated second. */
     public static final double LEAST_OPERATIONS = 20;
 
     private static double perSecond(long amount, long nanos) {
         return nanos == 0 ? 0 : 1e9 * (double) amount / (double) nanos;
     }
 
-    /** Whether all is well. */
     public Verdict verdict() {
         if (!failures.isEmpty()) {
             return Verdict.VIOLATION;
@@ -56,7 +55,7 @@ public record SweepResult(
         return shortfalls().isEmpty() ? Verdict.PASSED : Verdict.SHORT;
     }
 
-    /** Of what too little has happened, in words. */
+    /** Describes the coverage floors that were missed. */
     public List<String> shortfalls() {
         List<String> shortfalls = new ArrayList<>();
         if (seeds == 0) {
@@ -87,17 +86,17 @@ public record SweepResult(
         return shortfalls;
     }
 
-    /** Simulated seconds for each second on the wall. */
+    /** Simulated seconds per second of elapsed time. */
     public double speed() {
         return perSecond(volume.simulatedNanos, wallNanos) / 1e9;
     }
 
-    /** Simulated seconds for each second that a core was busy. */
+    /** Simulated seconds per second of CPU time. */
     public double speedOfCore() {
         return perSecond(volume.simulatedNanos, cpuNanos) / 1e9;
     }
 
-    /** All that is to be said in one line. */
+    /** A one-line summary. */
     public String summary() {
         return String.format(
                 Locale.ROOT,

@@ -1,12 +1,12 @@
 package io.balsa.raft.testkit.sweep;
 
-/** What a sweep, or a run, comes to; each has the exit code of the command line. */
+/** The verdict on a sweep or a run, with its exit code. */
 public enum Verdict {
-    /** Nothing was violated, and enough has happened. */
+    /** No invariant was violated, and coverage was sufficient. */
     PASSED(0),
     /** An invariant was violated. */
     VIOLATION(1),
-    /** Nothing was violated, but too little has happened for that to say much. */
+    /** No invariant was violated, but coverage was insufficient. */
     SHORT(2);
 
     private final int exitCode;
@@ -15,7 +15,6 @@ public enum Verdict {
         this.exitCode = exitCode;
     }
 
-    /** With what a process ends that has come to this. */
     public int exitCode() {
         return exitCode;
     }

@@ -1,5 +1,6 @@
 /**
- * Runs of many seeds, summed up and judged: nothing may be violated, and enough must have happened. Not exported.
+ * Runs many seeds and judges the totals: no invariant may be violated, and the coverage floors must be met. Not
+ * exported.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.sweep;

@@ -1,14 +1,14 @@
 package io.balsa.raft.testkit.workload;
 
-/** How often clients got which kind of answer. */
+/** Counts the outcomes of client operations by kind. */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
 public final class Answers {
 
-    /** The kinds of answers. */
+    /** The kinds of outcomes. */
     public enum Kind {
         /** A command was acknowledged. */
         ACKNOWLEDGED,
-        /** A linearizable read was served, by whoever. */
+        /** A linearizable read was served by any server. */
         READ,
         /** A linearizable read was served by a server that did not lead. */
         READ_BY_FOLLOWER,
@@ -22,9 +22,9 @@ public final class Answers {
         SWAPPED,
         /** A compare-and-set found something else. */
         NOT_SWAPPED,
-        /** Nobody knows what became of a command. */
+        /** A command's outcome is unknown. */
         UNKNOWN,
-        /** A command has certainly taken no effect. */
+        /** A command was certainly not applied. */
         REFUSED,
         /** A read was not served. */
         READ_REFUSED
@@ -32,25 +32,24 @@ public final class Answers {
 
     private final long[] counts = new long[Kind.values().length];
 
-    /** No answers yet. */
     public Answers() {}
 
-    /** One more. */
+    /** Counts one outcome. */
     public void count(Kind kind) {
         counts[kind.ordinal()]++;
     }
 
-    /** How many. */
+    /** The count for this kind. */
     public long of(Kind kind) {
         return counts[kind.ordinal()];
     }
 
-    /** Of operations that were carried out. */
+    /** The number of operations that were executed. */
     public long served() {
         return of(Kind.ACKNOWLEDGED) + of(Kind.READ) + of(Kind.READ_LOCALLY);
     }
 
-    /** All of them. */
+    /** The number of outcomes of all kinds. */
     public long all() {
         return served() + of(Kind.UNKNOWN) + of(Kind.REFUSED) + of(Kind.READ_REFUSED);
     }

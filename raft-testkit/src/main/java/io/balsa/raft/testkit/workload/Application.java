@@ -7,13 +7,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a user wants to be tested.
+ * The user's application under test.
  *
- * @param machines makes a state machine that has applied nothing
+ * @param machines creates an empty state machine
  * @param commands draws a command
- * @param queries draws a question to a state machine, if there are any
- * @param describe a command in words
- * @param state of a state machine, to be compared with that of another, if it is to be
+ * @param queries draws a query, if the application has any
+ * @param describe formats a command
+ * @param state extracts a state machine's state, if states are compared
  */
 public record Application<M extends StateMachine>(
         Supplier<M> machines,
@@ -22,27 +22,27 @@ public record Application<M extends StateMachine>(
         Function<byte[], String> describe,
         Optional<Function<M, Object>> state) {
 
-    /** The same with other commands. */
+    /** Returns a copy with this command generator. */
     public Application<M> withCommands(Function<RandomGenerator, byte[]> others) {
         return new Application<>(machines, others, queries, describe, state);
     }
 
-    /** The same with these queries. */
+    /** Returns a copy with this query generator. */
     public Application<M> withQueries(Function<RandomGenerator, Function<M, Object>> these) {
         return new Application<>(machines, commands, Optional.of(these), describe, state);
     }
 
-    /** The same, told in other words. */
+    /** Returns a copy with this command formatter. */
     public Application<M> withDescribe(Function<byte[], String> inOtherWords) {
         return new Application<>(machines, commands, queries, inOtherWords, state);
     }
 
-    /** The same, with states that are compared. */
+    /** Returns a copy that compares states. */
     public Application<M> withState(Function<M, Object> of) {
         return new Application<>(machines, commands, queries, describe, Optional.of(of));
     }
 
-    /** The bytes of a command in words; those of whoever tests must not hide what was found. */
+    /** Formats a command. A failure of the user's formatter must not hide the violation being reported. */
     String inWords(byte[] command) {
         try {
             return describe.apply(command.clone());

@@ -1,20 +1,20 @@
 package io.balsa.raft.testkit.workload;
 
 /**
- * A command that a client wants to be carried out, from its first proposal until it knows what became of it.
+ * A client's command, from its first proposal until the outcome is known.
  *
- * @param client which
- * @param key of the register
- * @param value that is there afterwards, if the command does what it is for
- * @param command the bytes
- * @param begun what it sees must not be older than this index
- * @param history its number in the history
+ * @param client the client's number
+ * @param key the register's key
+ * @param value the register's value if the command succeeds
+ * @param command the encoded command
+ * @param begun the lowest index that the operation may observe
+ * @param history its id in the history
  */
 record Asked(
         int client,
         String key,
         String value,
-        @SuppressWarnings("ArrayRecordComponent") byte[] command, // nobody compares these records
+        @SuppressWarnings("ArrayRecordComponent") byte[] command, // never compared
         long begun,
         long history) {
 

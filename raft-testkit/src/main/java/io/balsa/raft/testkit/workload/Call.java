@@ -6,25 +6,25 @@ import io.balsa.raft.testkit.Draws;
 import java.util.function.LongSupplier;
 
 /**
- * The turn of a client.
+ * One step of a client.
  *
- * @param client its number, from 1
- * @param number counts its turns
- * @param chance decides what it wants
- * @param node whom it asks
- * @param machine the state machine of that node; may be read on the node's apply thread only
- * @param clock tells the time in the simulated world
- * @param done to be called when there is an answer, of whatever kind
+ * @param client the client's number, from 1
+ * @param number the number of the step
+ * @param chance the source of its random choices
+ * @param node the node that it calls
+ * @param machine that node's state machine; may be read only on the node's apply thread
+ * @param clock the virtual time
+ * @param done called when the operation completes, with any outcome
  */
 public record Call(
         int client, long number, Draws chance, RaftNode node, StateMachine machine, LongSupplier clock, Runnable done) {
 
-    /** What time it is, in nanoseconds. */
+    /** The virtual time, in nanoseconds. */
     long nowNanos() {
         return clock.getAsLong();
     }
 
-    /** The same call, but nobody waits for the answer. */
+    /** Returns a copy whose completion is ignored. */
     Call without() {
         return new Call(client, number, chance, node, machine, clock, () -> {});
     }

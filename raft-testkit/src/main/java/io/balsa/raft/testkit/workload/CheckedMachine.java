@@ -14,26 +14,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A user's state machine, in one life of a server. Whatever it does, the node goes on; the run ends because of it. */
+/** Wraps a user's state machine for one incarnation of a server. Its failures end the run, but never reach the node. */
 final class CheckedMachine<M extends StateMachine> implements BatchStateMachine {
 
-    /** Who looks at what a state machine says. */
+    /** Checks the behaviour of state machines. */
     interface Judge<M extends StateMachine> {
 
         /**
-         * One has said this.
+         * Checks the reply to a command.
          *
-         * @return the result for the node
+         * @return the result to give to the node
          */
         byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply);
 
-        /** One has changed an array that it had returned as the result of its last command. */
+        /** A state machine modified an array that it had returned as its last result. */
         void onChangedResult(CheckedMachine<M> machine);
 
-        /** One has thrown when its state was to be captured, written or restored. */
+        /** A state machine threw while its state was captured, written or restored. */
         void onFailure(CheckedMachine<M> machine, String when, Throwable failure);
 
-        /** One was restored to what it should hold after its last command. */
+        /** A state machine was restored, and should hold the state after its last command. */
         void onRestored(CheckedMachine<M> machine);
     }
 
@@ -68,7 +68,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         return lastIndex;
     }
 
-    /** Whether it did not apply all commands itself. */
+    /** Whether it was restored from a snapshot. */
     boolean isRestored() {
         return restored;
     }
@@ -131,7 +131,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         }
     }
 
-    /** What is wrong with the writer is told; what is wrong with the disk, or with the node, is not its fault. */
+    /** Reports failures of the snapshot writer, but does not blame it for those of the disk or the node. */
     private final class Watched implements SnapshotWriter {
 
         private final SnapshotWriter writer;

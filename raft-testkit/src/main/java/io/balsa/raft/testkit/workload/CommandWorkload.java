@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that propose a user's commands and ask a user's queries. Answers are compared as they come; queries and states when
- * the run is over, with those of a new state machine to which the same commands are applied.
+ * Clients that run a user's commands and queries. Results are compared as they arrive. At the end of the run, query
+ * results and states are compared with a replay on a new state machine.
  */
 public final class CommandWorkload<M extends StateMachine> implements Workload {
 
@@ -49,10 +49,10 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private Optional<Held> held = Optional.empty();
 
     /**
-     * For one run.
+     * Creates the workload of one run.
      *
-     * @param maxCommandBytes how long a command may be
-     * @param reader is told who applies what, if anybody wants to read it
+     * @param maxCommandBytes the maximum size of a command
+     * @param reader receives trace lines about applied commands, if a trace is wanted
      */
     public CommandWorkload(
             Application<M> application, int maxCommandBytes, Optional<BiConsumer<String, String>> reader) {
@@ -69,7 +69,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return ledger;
     }
 
-    /** Depends on every command and its result. */
+    /** A hash of all commands and their results. */
     public long hash() {
         return history.hash();
     }
@@ -93,7 +93,10 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 if (!known.get().reply().equals(reply)) {
                     fail(() -> verdicts.onDifferentReplies(known.get(), who, machine.isRestored(), reply));
                 }
-                return known.get().reply().result().clone(); // the run ends, and not because of what follows from it
+                return known.get()
+                        .reply()
+                        .result()
+                        .clone(); // the run ends with this failure, not with its consequences
             }
             History.Entry entry = History.entry(command, reply, machine);
             if (!reply.isResult()) {
@@ -128,7 +131,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** Compares states itself, and says that they are equal if it comes back. */
+    /** Compares the state itself and throws on a difference, so all returned values are equal. */
     @Override
     public Object stateOf(StateMachine machine) {
         CheckedMachine<M> checked = checked(machine);
@@ -177,7 +180,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** Many commands at once, for whose answers nobody waits. */
+    /** Proposes many commands at once without waiting for their results. */
     private void burst(Call call) {
         int size = 5 + call.chance().nextInt(20);
         for (int i = 0; i < size; i++) {
@@ -264,7 +267,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return new Seen(value, hash(value), machine.lastIndex());
     }
 
-    /** Tells whether an answer has changed since. */
+    /** A hash for detecting that a result was modified later. */
     private static int hash(@Nullable Object value) {
         return Arrays.deepHashCode(new Object[] {value});
     }
@@ -299,7 +302,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    // --- the end ---
+    // --- final checks ---
 
     @Override
     public void finish() {
@@ -336,7 +339,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return resources.closeAll();
     }
 
-    /** Those that saw nothing after an index. */
+    /** Checks the reads that observed the state at this index. */
     private int checkReads(M fresh, int first, long index) {
         int next = first;
         while (next < reads.size() && reads.get(next).seen.index <= index) {

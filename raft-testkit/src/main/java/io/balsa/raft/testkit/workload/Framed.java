@@ -9,17 +9,17 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** Snapshots of a state machine with the index of the last command before them, so that who restores one knows it. */
+/** Prefixes a state machine's snapshot with the index of its last command, so that a restore can recover it. */
 public final class Framed {
 
     private Framed() {}
 
-    /** What the state machine has captured, with this index before it. */
+    /** Captures a snapshot that begins with this index. */
     static Optional<SnapshotWriter> snapshot(StateMachine machine, long lastIndex) {
         return machine.snapshot().map(captured -> new Writer(captured, lastIndex));
     }
 
-    /** The index; what follows in the stream is the state machine's. */
+    /** Reads the index. The rest of the stream belongs to the state machine. */
     public static long index(InputStream in) throws IOException {
         return new DataInputStream(in).readLong();
     }

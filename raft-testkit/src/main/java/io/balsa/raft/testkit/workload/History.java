@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The commands of a run in the order in which they were applied, and what the first state machine said to each. */
+/** The commands of a run in apply order, each with the reply of the first state machine that applied it. */
 final class History {
 
     /**
-     * A command.
+     * An applied command.
      *
-     * @param run that it is the only entry of
-     * @param reply of the first state machine that applied it
-     * @param who that was
-     * @param restored whether it had not applied all commands before itself
+     * @param run a run with this command as its only entry
+     * @param reply the reply of the first state machine that applied it
+     * @param who the name of that state machine
+     * @param restored whether that state machine was restored from a snapshot
      */
     record Entry(EntryRun run, Reply reply, String who, boolean restored) {
 
@@ -30,7 +30,7 @@ final class History {
             return run.copyOfPayload(index());
         }
 
-        /** As a state machine gets it. */
+        /** The command as a state machine receives it. */
         Command command() {
             return new Command(run, index());
         }
@@ -38,7 +38,7 @@ final class History {
 
     private final SortedMap<Long, Entry> entries = new TreeMap<>();
 
-    /** An entry for a command, which is not taken down yet. */
+    /** Creates an entry without recording it. */
     static Entry entry(Command command, Reply reply, CheckedMachine<?> machine) {
         EntryRun run = EntryRun.of(command.index(), command.term(), EntryKind.COMMAND, List.of(command.data()));
         return new Entry(run, reply.copy(), machine.toString(), machine.isRestored());
@@ -52,22 +52,22 @@ final class History {
         return Optional.ofNullable(entries.get(index));
     }
 
-    /** All up to an index, in order. */
+    /** The entries up to an index, in order. */
     List<Entry> upTo(long index) {
         return List.copyOf(entries.headMap(index + 1).values());
     }
 
-    /** All of them, in order. */
+    /** All entries, in order. */
     List<Entry> all() {
         return List.copyOf(entries.values());
     }
 
-    /** Index of the last one, 0 if there is none. */
+    /** The index of the last entry; 0 if there is none. */
     long lastIndex() {
         return entries.isEmpty() ? 0 : entries.lastKey();
     }
 
-    /** Depends on every command and on every result. */
+    /** A hash of all commands and their results. */
     long hash() {
         long hash = 17;
         for (Map.Entry<Long, Entry> entry : entries.entrySet()) {

@@ -21,19 +21,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what clients are told against the order in which commands were applied, which the simulator knows: a history in
- * which every operation takes effect at its index, and the indexes agree with real time, is linearizable. And checks that
- * all state machines answer a command alike.
+ * Checks the results that clients receive against the apply order, which the simulator knows. A history is linearizable
+ * if every operation takes effect at its index and the indexes agree with real time. Also checks that all state
+ * machines return the same result for a command.
  */
 public final class Ledger {
 
     private record Entry(int server, ByteBuffer command, ByteBuffer result) {}
 
-    /** How often a command was proposed, and what became of it; commands may be equal to one another. */
+    /** Counts the proposals of one command and their outcomes. Several proposals may have equal bytes. */
     private static final class Tally {
         private int applied;
         private int acknowledged;
-        private int perhaps; // no answer yet, or one that says that nobody knows
+        private int perhaps; // pending, or with an unknown outcome
     }
 
     private final Function<byte[], String> inWords;
@@ -45,35 +45,35 @@ public final class Ledger {
     private long highestSeen; // by a client whose operation has returned
 
     /**
-     * An empty one.
+     * Creates an empty ledger.
      *
-     * @param inWords tells a command so that a person understands it
+     * @param inWords formats a command for messages
      */
     public Ledger(Function<byte[], String> inWords) {
         this.inWords = inWords;
     }
 
-    /** For who reads the story of the run: what clients do, and what they are told. */
+    /** Sets the receiver of trace lines about client requests and results. */
     public void tellTo(Consumer<Supplier<String>> reader) {
         story = reader;
     }
 
-    /** Something for the story of the run. */
+    /** Adds a line to the trace. */
     void tell(Supplier<String> what) {
         story.accept(what);
     }
 
-    /** How often clients got which kind of answer. */
+    /** The counts of client outcomes. */
     public Answers answers() {
         return answers;
     }
 
-    /** What was found in an answer to a client: a future would swallow what its callbacks throw. */
+    /** The violation found in a client's result. It is stored because a future swallows what its callbacks throw. */
     public Optional<Violation> violation() {
         return violation;
     }
 
-    /** Looks at an answer to a client; what is found is kept. */
+    /** Runs a check of a client's result, and stores any violation. */
     public void look(Runnable answer) {
         try {
             answer.run();
@@ -101,10 +101,10 @@ public final class Ledger {
     }
 
     /**
-     * A state machine has answered a command.
+     * Records a state machine's result for a command.
      *
-     * @return whether it is the first that came so far
-     * @throws Divergence if another has answered the same command otherwise
+     * @return whether this is the first state machine to apply it
+     * @throws Divergence if another one returned a different result
      */
     public boolean onApplied(int server, Command command, byte[] result) {
         Entry known = entry(command.index());
@@ -141,12 +141,12 @@ public final class Ledger {
 
     // --- clients ---
 
-    /** An operation begins: what it sees must not be older than this index. */
+    /** Begins an operation, and returns the lowest index that it may observe. */
     public long begin() {
         return highestSeen;
     }
 
-    /** A command is proposed; the array stays as it is. */
+    /** Records a proposal. The array must not be modified afterwards. */
     public long propose(byte[] command) {
         tally(command).perhaps++;
         story.accept(() -> "propose " + inWords.apply(command));
@@ -189,7 +189,7 @@ public final class Ledger {
         highestSeen = Math.max(highestSeen, index);
     }
 
-    /** A command got no good answer. */
+    /** A command failed. */
     public void onFailed(byte[] command, Throwable failure) {
         story.accept(() -> inWords.apply(command) + " fails: " + failure.getMessage());
         requireAnswer(failure);
@@ -201,19 +201,19 @@ public final class Ledger {
         }
     }
 
-    /** Whoever asks a node gets one of the library's answers, or none; anything else has escaped from it (A1). */
+    /** A request may fail only with one of the library's exceptions; any other has escaped from the node (A1). */
     public static void requireAnswer(Throwable failure) {
         if (raftException(failure).isEmpty()) {
             throw new Violation("A1", "a client got an unexpected exception: " + failure, failure);
         }
     }
 
-    /** What is known about an operation that failed like this. */
+    /** The outcome of an operation that failed with this exception. */
     public static Outcome outcomeOf(Throwable failure) {
         return raftException(failure).map(RaftException::outcome).orElse(Outcome.UNKNOWN);
     }
 
-    /** The exception of the library behind what a future was completed with. */
+    /** Unwraps the library's exception from a future's failure. */
     public static Optional<RaftException> raftException(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

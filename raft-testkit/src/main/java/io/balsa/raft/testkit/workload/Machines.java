@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Makes the state machines of a run, each of which must be another, and asks them for their states. */
+/** Creates the state machines of a run, checks that each is a new object, and extracts their states. */
 final class Machines<M extends StateMachine> {
 
     private final Application<M> application;
@@ -21,9 +21,9 @@ final class Machines<M extends StateMachine> {
     }
 
     /**
-     * A new one.
+     * Creates a state machine.
      *
-     * @throws UserFault if it is not new, or there is none
+     * @throws UserFault if the supplier fails or returns a used one
      */
     M make() {
         M machine;
@@ -56,12 +56,12 @@ final class Machines<M extends StateMachine> {
         return machine;
     }
 
-    @SuppressWarnings("ReferenceEquality") // it is the object that must be another, not what it holds
+    @SuppressWarnings("ReferenceEquality") // identity matters here, not contents
     private static boolean isSame(WeakReference<?> reference, Object machine) {
         return reference.get() == machine;
     }
 
-    /** The state of one of them, if states are to be compared. */
+    /** A state machine's state, if states are compared. */
     Optional<Object> stateOf(M machine) {
         return application.state().map(state -> {
             try {
@@ -72,7 +72,7 @@ final class Machines<M extends StateMachine> {
         });
     }
 
-    /** A state or what a query returned, in words. */
+    /** Formats a state or a query result. */
     static String inWords(Object value) {
         String words = value instanceof byte[] bytes ? Words.of(bytes) : String.valueOf(value);
         return words.length() <= 200 ? words : words.substring(0, 200) + "…";

@@ -21,35 +21,40 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What clients have asked and heard, for the linearizability checker. It knows nothing of indexes, so it also checks the
- * {@link Ledger}, which does.
+ * Records client operations for the linearizability checker. The checker does not rely on log indexes, so it also
+ * cross-checks the {@link Ledger}, which does.
  *
- * <p>The order that it ought to be is that of the log: a command stands at its index, a read behind the index at which it saw
- * the state. That this explains all answers is checked in every run; only if it does not, an order is searched for. To check
- * that check, some runs search for one without being told of any.
+ * <p>The expected order is that of the log: a command at its index, and a read after the index whose state it saw.
+ * Every run verifies this order, and searches for another only if it fails. To test the checker itself, some runs
+ * search without the hint.
  *
- * <p>Commands whose clients do not know what became of them make a search long. So it is told when a state machine has
- * applied one: that is its end then. Those that none has applied are left out: whoever has seen such a value has seen what
- * cannot be explained. Of commands that are equal nobody knows which was applied; those that began first may have been.
+ * <p>Commands with unknown outcomes make the search slow. Such a command therefore ends when a state machine first
+ * applies it, and is left out if none does, so a read of its value is a violation. Among equal commands, those that
+ * began first are assumed to be the applied ones.
  */
 final class RegisterHistory {
 
     private static final long MOST_STEPS = 5_000_000;
-    private static final long STEPS_OF_SAMPLE = 200_000; // more would only take time: there is an order
+    private static final long STEPS_OF_SAMPLE =
+            200_000; // more steps would only cost time, since an order is known to exist
 
-    /** Equal commands: who has proposed them, in this order, and where they stand in the log that are not acknowledged. */
+    /**
+     * Commands with equal bytes: their ids in proposal order, and the log indexes that no acknowledgement accounts for.
+     */
     private record Equal(List<Long> ids, SortedSet<Long> indexes) {}
 
     private final History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
-    private final Set<Long> reads = new TreeSet<>(); // without an answer yet
-    private final Set<Long> commands = new TreeSet<>(); // without an end yet
+    private final Set<Long> reads = new TreeSet<>(); // still pending
+    private final Set<Long> commands = new TreeSet<>(); // not yet ended in the history
     private final Map<ByteBuffer, Equal> equals = new LinkedHashMap<>();
-    private final Map<Long, Equal> equalTo = new HashMap<>(); // by the number of a command; looked up
-    private final Map<Long, RegisterModel.Output> applied = new HashMap<>(); // what came of commands; looked up
-    private final Set<Long> unknown = new HashSet<>(); // commands of which the client does not know; looked up
+    private final Map<Long, Equal> equalTo = new HashMap<>(); // by command id; never iterated
+    private final Map<Long, RegisterModel.Output> applied =
+            new HashMap<>(); // results of applied commands; never iterated
+    private final Set<Long> unknown =
+            new HashSet<>(); // commands whose outcome the client does not know; never iterated
     private long operations;
 
-    /** A client may lose patience and go on before it has an answer, so each operation is a process of its own. */
+    /** A client may time out and continue while an operation is pending, so each operation is a separate process. */
     private long invoke(int client, RegisterModel.Input input, long nowNanos) {
         long id = history.invoke("client " + client + ", operation " + ++operations, input, nowNanos);
         if (input instanceof RegisterModel.Get) {
@@ -58,7 +63,7 @@ final class RegisterHistory {
         return id;
     }
 
-    /** The operation is this command. */
+    /** Associates an operation with its command. */
     void isCommand(long id, byte[] command) {
         commands.add(id);
         Equal equal = equals.computeIfAbsent(
@@ -118,7 +123,7 @@ final class RegisterHistory {
     /**
      * A command was acknowledged, at this index.
      *
-     * @param swapped of a compare-and-set, whether it found what it expected
+     * @param swapped for a compare-and-set, whether it succeeded
      */
     void done(long id, long index, Optional<Boolean> swapped, long nowNanos) {
         RegisterModel.Output output =
@@ -131,7 +136,7 @@ final class RegisterHistory {
         }
     }
 
-    /** A read has seen this in the state at an index. */
+    /** A read saw this value at this index. */
     void read(long id, String value, long index, long nowNanos) {
         history.guess(id, placeBehind(index));
         complete(id, new RegisterModel.Value(valueOf(value)), nowNanos);
@@ -143,7 +148,7 @@ final class RegisterHistory {
         history.complete(id, output, nowNanos);
     }
 
-    /** It was not carried out, or the client does not know. */
+    /** An operation was refused, or its outcome is unknown. */
     void failed(long id, Outcome outcome, long nowNanos) {
         boolean read = reads.remove(id);
         boolean certain = outcome == Outcome.NOT_APPLIED;
@@ -156,13 +161,13 @@ final class RegisterHistory {
     }
 
     /**
-     * Looks whether the order of the log explains it all, or any order does (R1).
+     * Checks that the log order, or else any order, linearizes the history (R1).
      *
-     * @param sample whether to look for an order also where that of the log is one
-     * @throws Violation if there is none, or none was found in time
+     * @param sample whether to search even if the log order is valid
+     * @throws Violation if there is no such order, or none was found within the limit
      */
     void check(boolean sample) {
-        reads.forEach(history::failed); // what a read without an answer saw does not matter
+        reads.forEach(history::failed); // a read without a reply constrains nothing
         equals.values().forEach(this::settle);
         Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), MOST_STEPS);
         if (!(verdict instanceof Verdict.Linearizable)) {
@@ -177,7 +182,7 @@ final class RegisterHistory {
         return LinearizabilityChecker.search(history, new RegisterModel(), STEPS_OF_SAMPLE);
     }
 
-    /** Who is first to begin is first to take effect; for some there is nothing left. */
+    /** Assigns log indexes to equal commands in the order of their invocation. Some may get none. */
     private void settle(Equal equal) {
         Iterator<Long> free = equal.indexes.iterator();
         for (long id : equal.ids) {

@@ -30,7 +30,7 @@ public final class RegisterWorkload implements Workload {
     private static final double THROWING_QUERIES = 0.25;
     private static final int LARGE = 900; // bytes
 
-    private static final int SEARCHED_SEEDS = 8; // one in so many histories is searched for an order nobody has told of
+    private static final int SEARCHED_SEEDS = 8; // one history in this many is searched without a hint
 
     private record Written(long index, String value) {}
 
@@ -62,11 +62,11 @@ public final class RegisterWorkload implements Workload {
     private final int sessionPercent;
     private final SessionWatch sessions = new SessionWatch();
     private final Map<Integer, SessionClient> sessionClients = new TreeMap<>(); // by client
-    private final Map<Integer, FailedRead> failedReads = new TreeMap<>(); // by client: what it asks again
+    private final Map<Integer, FailedRead> failedReads = new TreeMap<>(); // by client: the read to retry
     private final Map<String, String> lastSeen = new TreeMap<>(); // by client and key: what a swap expects
-    private final Map<Integer, Long> lastWritten = new TreeMap<>(); // by client: where its last command stands
+    private final Map<Integer, Long> lastWritten = new TreeMap<>(); // by client: the index of its last command
 
-    /** Registers that were never written, of a cluster that is run by this plan. */
+    /** Creates the workload for this plan, with all registers empty. */
     public RegisterWorkload(Plan plan) {
         searched = Draws.stream(plan.seed(), "history").nextInt(SEARCHED_SEEDS) == 0;
         leases = plan.config().leaseReads();
@@ -81,7 +81,7 @@ public final class RegisterWorkload implements Workload {
                 server, new Registers(paddingBytes), ledger, this::onFirstApplied, this::onRestored);
     }
 
-    /** Holds what a replay of the commands comes to there, and nothing else. */
+    /** Checks that the restored state equals a replay of the commands up to this index. */
     private void onRestored(int server, Registers registers, long index) {
         for (int i = 0; i < KEYS; i++) {
             String key = "k" + i;
@@ -170,12 +170,12 @@ public final class RegisterWorkload implements Workload {
                 call.client(), client -> new SessionClient(ledger, sessions, outcomes(call.clock())));
     }
 
-    /** Most values are short; some fill a message of a cluster whose messages are small. */
+    /** Most values are short; some fill a whole message if the message limit is small. */
     private String padding(Draws chance) {
         return chance.chance(largeShare) ? "-".repeat(LARGE / 2 + chance.nextInt(LARGE / 2)) : "";
     }
 
-    /** Many writes at once, for whose answers nobody waits. */
+    /** Sends many writes at once without waiting for their results. */
     private void burst(Call call, Draws chance) {
         write(
                 call,
@@ -203,7 +203,7 @@ public final class RegisterWorkload implements Workload {
 
     private void delete(Call call, String key) {
         long id = history.delete(call.client(), key, call.nowNanos());
-        boolean unique = sessionPercent > 0; // nobody could tell that it was applied twice if another were the same
+        boolean unique = sessionPercent > 0; // a duplicate application is only detectable if the command is unique
         String what = unique ? key + " c" + call.client() + "." + call.number() : key;
         command(call, key, Registers.ABSENT, Registers.delete(what), id);
     }
@@ -250,7 +250,7 @@ public final class RegisterWorkload implements Workload {
 
             @Override
             public void onOpen(Asked asked, Throwable failure) {
-                onFailed(asked, failure); // and so it is, unless the client learns more
+                onFailed(asked, failure); // this outcome stands unless the client learns more
             }
         };
     }
@@ -274,7 +274,7 @@ public final class RegisterWorkload implements Workload {
         boolean leads = call.node().status().isLeader();
         long term = call.node().status().term();
         long id = history.get(call.client(), key, call.nowNanos());
-        // Where no leases are given, a read that asks for one is served as any other.
+        // Without leases, a lease read is served like any linearizable read.
         ReadPolicy policy = call.chance().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
         var unused = query(call, policy, 0, key).handle(ledger.looking((Seen seen, @Nullable Throwable failure) -> {
             if (failure != null) {
@@ -318,12 +318,12 @@ public final class RegisterWorkload implements Workload {
         });
     }
 
-    /** May see an old state, but one that there was. */
+    /** A local read may be stale, but must see a state that existed. */
     private void readLocally(Call call, String key) {
         readLocally(call, key, 0);
     }
 
-    /** May see an old state, but not one from before what the client itself has written. */
+    /** This read may be stale, but must include the client's own writes. */
     private void readOwnWrites(Call call, String key) {
         readLocally(call, key, lastWritten.getOrDefault(call.client(), 0L));
     }
@@ -345,7 +345,7 @@ public final class RegisterWorkload implements Workload {
                 }));
     }
 
-    /** Waits until a server has applied enough to see what the client has written, or what anybody was told. */
+    /** Waits until a server has applied the client's own writes, or everything that any client has seen. */
     private void await(Call call, Draws chance) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         boolean own = chance.nextBoolean();
@@ -366,7 +366,7 @@ public final class RegisterWorkload implements Workload {
         }));
     }
 
-    /** What a read saw at an index is what a replay of the commands comes to there. */
+    /** Checks a read against a replay of the commands up to its index. */
     private void requireTrue(String key, Seen seen) {
         String expected = valueAt(key, seen.index);
         if (!seen.value.equals(expected)) {

@@ -28,12 +28,12 @@ final class Registers implements StateMachine {
     private final byte[] padding;
     private final Map<String, String> values = new TreeMap<>();
 
-    /** None was ever written. */
+    /** Creates empty registers. */
     Registers() {
         this(0);
     }
 
-    /** None was ever written; snapshots have so many bytes that mean nothing, and do not get fewer by compression. */
+    /** Creates empty registers whose snapshots include this many bytes of incompressible padding. */
     Registers(int paddingBytes) {
         padding = new byte[paddingBytes];
         new Draws(paddingBytes).nextBytes(padding);
@@ -51,7 +51,7 @@ final class Registers implements StateMachine {
         return bytes("cas " + key + " " + expected + " " + value);
     }
 
-    /** Whether a compare-and-set was answered so that it found what it expected. */
+    /** Whether this result is that of a successful compare-and-set. */
     static boolean isDone(byte[] result) {
         return result.length == DONE.length;
     }
@@ -111,7 +111,7 @@ final class Registers implements StateMachine {
         return values.getOrDefault(key, ABSENT);
     }
 
-    /** All of them. */
+    /** The values of all registers. */
     Map<String, String> state() {
         return values;
     }

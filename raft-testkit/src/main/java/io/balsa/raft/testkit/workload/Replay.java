@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Applies commands again to a few new state machines, side by side, to find where they begin to disagree. */
+/** Replays commands on several new state machines in lockstep, to find where they first disagree. */
 final class Replay<M extends StateMachine> {
 
     /**
-     * Where they do.
+     * The first disagreement.
      *
-     * @param entry the command, none if they disagree before the first one
-     * @param isOfStates whether their answers are the same
+     * @param entry the command; empty if they disagree before the first one
+     * @param isOfStates whether only their states differ, not their results
      */
     record Difference(Optional<History.Entry> entry, boolean isOfStates, String how) {}
 
@@ -33,12 +33,12 @@ final class Replay<M extends StateMachine> {
         return side;
     }
 
-    /** The difference between new state machines to which nothing was applied, as far as their states tell. */
+    /** The difference between the states of new, empty state machines, if any. */
     Optional<Difference> ofNew() {
         return ofStates(Optional.empty(), sideBySide());
     }
 
-    /** The first difference in answers, to one another or to those of the run, or in states if those can be compared. */
+    /** The first difference in results, among the replays or from the run, or in states if those are compared. */
     Optional<Difference> first(List<History.Entry> entries) {
         List<M> side = sideBySide();
         boolean withStates = ofStates(Optional.empty(), side).isEmpty();
@@ -56,7 +56,7 @@ final class Replay<M extends StateMachine> {
 
     private Optional<Difference> ofAnswers(History.Entry entry, List<M> side) {
         Optional<Difference> found = Optional.empty();
-        for (M machine : side) { // each applies it, so that none is behind
+        for (M machine : side) { // apply it to all, so that none falls behind
             Reply reply = Reply.of(machine, entry.command());
             if (found.isEmpty() && !reply.equals(entry.reply())) {
                 found = Optional.of(new Difference(

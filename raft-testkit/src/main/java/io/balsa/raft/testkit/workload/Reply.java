@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What came out of a command: a result, or an exception. */
+/** The outcome of applying a command: a result or an exception. */
 final class Reply {
 
     private final byte[] result;
@@ -22,7 +22,7 @@ final class Reply {
         this.cause = cause;
     }
 
-    /** Applies a command, whatever comes of it. */
+    /** Applies a command and captures its result or exception. */
     static Reply of(StateMachine machine, Command command) {
         try {
             byte[] result = machine.apply(command);
@@ -57,7 +57,7 @@ final class Reply {
         return failure.isEmpty();
     }
 
-    /** Empty if there is none; as the state machine returned it. */
+    /** The array that the state machine returned; empty if there is no result. */
     byte[] result() {
         return result;
     }
@@ -67,12 +67,12 @@ final class Reply {
         return cause;
     }
 
-    /** The same, in an array that nobody changes. */
+    /** Returns a copy with a private array. */
     Reply copy() {
         return new Reply(result.clone(), failure, cause);
     }
 
-    /** Messages of exceptions may differ, as they name objects. */
+    /** Ignores exception messages, which may contain object identities. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Reply reply

@@ -20,26 +20,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a client, one after the other. What it gets no answer to it asks again in a later turn, of whichever server
- * that turn belongs to; it loses its patience now and then while the first attempt is still under way; it dies and goes on as
- * another process that knows what it knew. And the network brings what was answered long ago once more.
+ * A client that uses one session after another. It retries unanswered commands in later steps, at whichever server the
+ * step targets, and sometimes while the first attempt is still pending. It may also crash and resume as a new process
+ * from its saved state. Requests that completed long ago are sometimes delivered again.
  */
 final class SessionClient {
 
-    /** Who wants to know what becomes of commands. */
+    /** Receives the outcomes of commands. */
     interface Listener {
 
-        /** It was carried out. */
+        /** The command was applied. */
         void onDone(Asked asked, Applied done);
 
-        /** It was not, or nobody will ever know. */
+        /** The command was not applied, or its outcome will never be known. */
         void onFailed(Asked asked, Throwable failure);
 
-        /** It is not known yet; the client will ask again. */
+        /** The outcome is not known yet; the client will retry. */
         void onOpen(Asked asked, Throwable failure);
     }
 
-    /** A session, in one process. */
+    /** A session as one process holds it. */
     private record Held(RaftSession session, SessionLine line, SortedMap<Long, Asked> open) {
 
         Asked asked(long sequence) {
@@ -52,8 +52,7 @@ final class SessionClient {
     private final Listener listener;
     private Optional<SessionLine> opening = Optional.empty();
     private Optional<Held> held = Optional.empty();
-    private final List<SessionLine> left =
-            new ArrayList<>(); // of sessions that have ended, with something still under way
+    private final List<SessionLine> left = new ArrayList<>(); // of ended sessions that still have pending requests
 
     SessionClient(Ledger ledger, SessionWatch watch, Listener listener) {
         this.ledger = ledger;
@@ -61,15 +60,15 @@ final class SessionClient {
         this.listener = listener;
     }
 
-    /** Whether it has a session, as far as it knows. */
+    /** Whether the client considers its session open. */
     boolean isOpen() {
         return held.isPresent();
     }
 
     /**
-     * It is the client's turn, which may go by with what a session needs.
+     * Offers a step to the session, which may use it for its own housekeeping.
      *
-     * @return whether it did
+     * @return whether the step was used
      */
     boolean take(Call call) {
         Draws chance = call.chance();
@@ -93,7 +92,7 @@ final class SessionClient {
         return careFor(its, call);
     }
 
-    /** Gives up on all that is under way. */
+    /** Abandons all pending requests. */
     void hangUp() {
         opening.ifPresent(SessionLine::hangUp);
         held.ifPresent(its -> its.line.hangUp());
@@ -131,7 +130,7 @@ final class SessionClient {
         Draws chance = call.chance();
         SessionLine line = new SessionLine(ledger, call);
         opening = Optional.of(line);
-        // Some are so short that they end while their client waits for something.
+        // Some sessions are short enough to expire while their client is waiting.
         long entries = chance.chance(0.4) ? chance.logUniform(5, 100) : chance.logUniform(500, 100_000);
         int attempts = chance.nextBoolean() ? 1 : 2 + chance.nextInt(3);
         var unused = RaftSession.open(line, entries, atOnce(attempts))
@@ -150,7 +149,7 @@ final class SessionClient {
         return true;
     }
 
-    /** What gets no answer waits for another turn. */
+    /** An unanswered request is retried in a later step. */
     private static SessionRetry atOnce(int attempts) {
         SessionRetry retry = SessionRetry.times(attempts);
         return (channel, made, failure) ->
@@ -194,7 +193,7 @@ final class SessionClient {
         }
     }
 
-    /** Whatever is not known then will never be. */
+    /** Drops an expired session. Its unknown outcomes stay unknown. */
     private void dropIfExpired(Held its, Throwable failure) {
         if (failure instanceof SessionExpiredException && held.equals(Optional.of(its))) {
             ledger.tell(() -> "session " + its.session.id() + " has expired");
@@ -212,7 +211,7 @@ final class SessionClient {
         }));
     }
 
-    /** Another process goes on with what this one has written down. */
+    /** Ends the process, and resumes the session in a new one from the saved state. */
     private void die(Held its, Call call) {
         SortedMap<Long, byte[]> unresolved = its.session.unresolved();
         if (!unresolved.keySet().equals(its.open.keySet())) {
@@ -228,7 +227,7 @@ final class SessionClient {
         held = Optional.of(new Held(again, line, new TreeMap<>(its.open)));
     }
 
-    /** What was answered before comes once more. */
+    /** Sends a completed request again. */
     private void repeat(Held its, Call call) {
         its.line
                 .anyAnswered(call.chance())
@@ -236,7 +235,7 @@ final class SessionClient {
                         ask(call, earlier.request(), again -> SessionWatch.requireRepetition(earlier.answer(), again)));
     }
 
-    /** Another command comes under a number that was used. */
+    /** Sends a different command with a used sequence number. */
     private void reuseNumber(Held its, Call call) {
         its.line.anyAnswered(call.chance()).ifPresent(earlier -> {
             long sequence = earlier.sequence();

@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The way of one process of a client to the cluster: to one server after the other. It may wait for an answer in vain. */
+/** The channel from one client process to the cluster, connected to one server at a time. A reply may never arrive. */
 final class SessionLine implements SessionChannel {
 
-    /** A request is given up on; it may arrive all the same. */
+    /** The client abandoned a request, which may still arrive. */
     static final class NoAnswer extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -26,9 +26,9 @@ final class SessionLine implements SessionChannel {
         }
     }
 
-    /** A command that was carried out, and what it was answered. */
+    /** An executed command and its reply. */
     record Answered(
-            @SuppressWarnings("ArrayRecordComponent") byte[] request, // nobody compares these records
+            @SuppressWarnings("ArrayRecordComponent") byte[] request, // never compared
             long sequence,
             SessionAnswer.Executed answer) {}
 
@@ -46,30 +46,30 @@ final class SessionLine implements SessionChannel {
 
     private final Ledger ledger;
     private final LongSupplier clock;
-    private final List<Attempt> attempts = new ArrayList<>(); // that are under way
+    private final List<Attempt> attempts = new ArrayList<>(); // still pending
     private final List<Answered> answered = new ArrayList<>();
     private RaftNode node;
     private boolean gone;
 
-    /** To the server whose turn it is. */
+    /** Connects to the server of this step. */
     SessionLine(Ledger ledger, Call call) {
         this.ledger = ledger;
         clock = call.clock();
         node = call.node();
     }
 
-    /** To another server. */
+    /** Switches to the server of this step. */
     void moveTo(Call call) {
         node = call.node();
     }
 
-    /** The process is no more, and hears nothing more. */
+    /** Ends the process, which receives no further replies. */
     void end() {
         gone = true;
         hangUp();
     }
 
-    /** Nobody waits any more for what is under way. */
+    /** Abandons all pending requests. */
     void hangUp() {
         List.copyOf(attempts).forEach(this::giveUp);
     }
@@ -92,7 +92,7 @@ final class SessionLine implements SessionChannel {
                 ledger.look(() -> remember(sent, bytes));
             }
             if (failure == null) {
-                attempt.answer.complete(bytes); // unless it was given up on
+                attempt.answer.complete(bytes); // no effect if it was abandoned
             } else {
                 attempt.answer.completeExceptionally(failure);
             }
@@ -110,7 +110,7 @@ final class SessionLine implements SessionChannel {
         }
     }
 
-    /** Gives up on what has no answer for long, and now and then on what has none yet. */
+    /** Abandons requests that have been pending for long, and occasionally recent ones. */
     void losePatience(Call call) {
         Draws chance = call.chance();
         for (Attempt attempt : List.copyOf(attempts)) {
@@ -125,7 +125,7 @@ final class SessionLine implements SessionChannel {
         attempt.answer.completeExceptionally(new NoAnswer());
     }
 
-    /** One of the commands that were carried out last. */
+    /** Picks one of the recently executed commands. */
     Optional<Answered> anyAnswered(Draws chance) {
         return answered.isEmpty() ? Optional.empty() : Optional.of(answered.get(chance.nextInt(answered.size())));
     }

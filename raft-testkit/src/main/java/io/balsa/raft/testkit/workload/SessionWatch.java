@@ -10,34 +10,34 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** What clients can tell of all sessions of a run: that whatever is proposed in one takes effect once (R4). */
+/** Checks from the clients' side that every session command takes effect exactly once (R4). */
 final class SessionWatch {
 
     /** A command that must never be applied. */
     private static final ByteBuffer NEVER = ByteBuffer.wrap(Registers.put("k0", "never"));
 
-    private final Set<Long> ids = new HashSet<>(); // this and the others are looked up only
+    private final Set<Long> ids = new HashSet<>(); // these collections are never iterated
     private final Set<ByteBuffer> proposed = new HashSet<>();
     private final Set<ByteBuffer> applied = new HashSet<>();
 
-    /** A client has got a session, which nobody else has. */
+    /** Checks that a new session's id is unique. */
     void onOpened(long id) {
         if (!ids.add(id)) {
             throw new Violation("R4", "session " + id + " was given to two clients");
         }
     }
 
-    /** A command is to take effect once. No other has these bytes. */
+    /** Records a command that must take effect once. Its bytes are unique. */
     void onProposed(byte[] command) {
         proposed.add(ByteBuffer.wrap(command));
     }
 
-    /** A command that no server ever may apply: it comes under a number that was used. */
+    /** A command that must never be applied, because it is sent with a used sequence number. */
     static ByteBuffer never() {
         return NEVER.duplicate();
     }
 
-    /** The first state machine has applied this there. */
+    /** Records the first application of a command. */
     void onApplied(Command command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.data());
 
@@ -54,7 +54,7 @@ final class SessionWatch {
         return Words.of(command.data()) + ", at " + command.index();
     }
 
-    /** A request that was answered came again, long after: it must not be carried out, nor get another result. */
+    /** Checks the reply to a late duplicate: it must not be executed again or get a different result. */
     static void requireRepetition(SessionAnswer.Executed first, SessionAnswer again) {
         boolean same = again instanceof SessionAnswer.Executed executed
                 && executed.repeated()
@@ -70,7 +70,7 @@ final class SessionWatch {
         }
     }
 
-    /** A number that was used came with another command. */
+    /** Checks the reply to a different command with a used sequence number. */
     static void requireRefusal(SessionAnswer answer) {
         if (refusalOf(answer).isEmpty()) {
             throw new Violation("R4", "a command with a number that another had already got " + answer);

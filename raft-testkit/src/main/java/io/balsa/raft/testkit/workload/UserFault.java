@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Something is wrong with what a user wants to be tested, and not with the library. */
+/** A fault in the user's application, not in the library. */
 public final class UserFault extends Violation {
 
     private static final long serialVersionUID = 1L;
 
     private final Kind kind;
     private final String what;
-    private final long index; // 0: of no command
+    private final long index; // 0 if no command is involved
     private final String command;
 
     private UserFault(Kind kind, long index, String command, String what) {
@@ -32,17 +32,17 @@ public final class UserFault extends Violation {
         };
     }
 
-    /** It has to do with no command. */
+    /** A fault that involves no command. */
     static UserFault of(Kind kind, String what) {
         return new UserFault(kind, 0, "", what);
     }
 
-    /** It first shows at a command. */
+    /** A fault that first shows at this command. */
     static UserFault at(Kind kind, long index, String command, String what) {
         return new UserFault(kind, index, command, what);
     }
 
-    /** The same, because of an exception. */
+    /** Returns this fault with an exception as its cause. */
     UserFault because(@Nullable Throwable cause) {
         if (cause != null) {
             initCause(cause);
@@ -50,12 +50,11 @@ public final class UserFault extends Violation {
         return this;
     }
 
-    /** What kind of a fault. */
     public Kind kind() {
         return kind;
     }
 
-    /** What was found, in words. */
+    /** A description of the fault. */
     public String what() {
         return what;
     }
@@ -65,7 +64,7 @@ public final class UserFault extends Violation {
         return index == 0 ? OptionalLong.empty() : OptionalLong.of(index);
     }
 
-    /** The command in words, if there is one. */
+    /** A description of the command, if there is one. */
     public Optional<String> command() {
         return index == 0 ? Optional.empty() : Optional.of(command);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Says what is wrong with a state machine, and at which command it begins: what was seen in a run is replayed for that. */
+/** Diagnoses a faulty state machine, and replays the run to find the first affected command. */
 final class Verdicts<M extends StateMachine> {
 
     private final Application<M> application;
@@ -31,7 +31,7 @@ final class Verdicts<M extends StateMachine> {
         return "index " + entry.index() + ", command " + application.inWords(entry.data());
     }
 
-    /** A command got another answer than before. */
+    /** A command returned a different result than before. */
     UserFault onDifferentReplies(History.Entry known, String who, boolean restored, Reply reply) {
         String how = known.who() + " " + known.reply() + ", " + who + " " + reply;
         Optional<Difference> earlier = replay.first(history.upTo(known.index() - 1));
@@ -41,7 +41,7 @@ final class Verdicts<M extends StateMachine> {
                 .because(reply.cause());
     }
 
-    /** Two new state machines disagree, or one that was restored with new ones. */
+    /** Two new state machines disagree, or a restored one disagrees with new ones. */
     private UserFault diverge(Difference found, String andThen) {
         History.Entry entry = found.entry().orElseThrow();
         Kind ofAnswers = entry.restored() ? Kind.SNAPSHOT : Kind.DIVERGENCE;
@@ -51,7 +51,7 @@ final class Verdicts<M extends StateMachine> {
                 "state machines diverge at " + place(entry) + ": " + found.how() + andThen);
     }
 
-    /** A command got no result, from the first state machine that applied it. */
+    /** The first state machine to apply a command returned no result. */
     UserFault onNoResult(History.Entry entry) {
         List<History.Entry> entries = new ArrayList<>(history.upTo(entry.index()));
         entries.add(entry);
@@ -67,7 +67,7 @@ final class Verdicts<M extends StateMachine> {
                 .because(entry.reply().cause());
     }
 
-    /** Who has applied the same, up to an index, holds different states. */
+    /** State machines that applied the same commands up to this index hold different states. */
     UserFault onDifferentStates(long index, boolean restored, String how) {
         Optional<Difference> ofNew = replay.ofNew();
         if (ofNew.isPresent()) {
@@ -89,12 +89,12 @@ final class Verdicts<M extends StateMachine> {
                                         : "the first diverging command is unknown")));
     }
 
-    /** A query saw something else than it should. */
+    /** A query returned a wrong result. */
     UserFault onDifferentRead(long index, String how) {
         return history.at(index).map(entry -> at(Kind.READ, entry, how)).orElseGet(() -> UserFault.of(Kind.READ, how));
     }
 
-    /** An array that was a result has changed. */
+    /** A returned result array was modified. */
     UserFault onChangedResult(CheckedMachine<M> machine) {
         String how = "the state machine of " + machine
                 + " has changed an array that it had returned as a result; the proposer would get the changed one";
@@ -112,7 +112,7 @@ final class Verdicts<M extends StateMachine> {
                 .because(failure);
     }
 
-    /** Whoever was restored holds what one holds that has applied all commands itself, as far as states can be compared. */
+    /** Checks that a restored state machine equals one that applied every command, if states are compared. */
     void requireRestored(CheckedMachine<M> machine) {
         Optional<Object> state = machines.stateOf(machine.machine());
         if (state.isEmpty()) {

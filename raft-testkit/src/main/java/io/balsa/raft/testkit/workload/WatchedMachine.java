@@ -10,14 +10,14 @@ import java.util.Optional;
 /** Records the results of a state machine. It splits batches, because the listener needs the state after each command. */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
-    /** Is told of a command that no state machine has applied before. */
+    /** Notified the first time that any state machine applies a command. */
     @FunctionalInterface
     interface Listener<M> {
 
         void onFirstApplied(M machine, Command command);
     }
 
-    /** Is told that one was restored. */
+    /** Notified when a state machine is restored. */
     @FunctionalInterface
     interface RestoreListener<M> {
 

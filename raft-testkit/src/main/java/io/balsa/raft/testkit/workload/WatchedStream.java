@@ -4,7 +4,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A stream that knows whether it has thrown, so that nobody else is blamed for it. */
+/** A stream that records whether it has thrown, so that the snapshot writer is not blamed for its failures. */
 final class WatchedStream extends FilterOutputStream {
 
     private boolean failed;

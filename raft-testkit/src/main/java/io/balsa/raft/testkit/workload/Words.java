@@ -3,14 +3,13 @@ package io.balsa.raft.testkit.workload;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Bytes, in words: as text if they are text. */
+/** Formats bytes for messages, as text if they are printable. */
 public final class Words {
 
     private static final int LONGEST = 80;
 
     private Words() {}
 
-    /** These bytes. */
     public static String of(byte[] bytes) {
         if (bytes.length == 0) {
             return "nothing";
@@ -21,7 +20,7 @@ public final class Words {
         return shown.length() <= LONGEST ? shown : shown.substring(0, LONGEST) + "… (" + bytes.length + " bytes)";
     }
 
-    /** The word at this place of a text, counted from 0. */
+    /** The word at this position of a text, counted from 0. */
     static String wordOf(byte[] text, int place) {
         return new String(text, StandardCharsets.UTF_8).split(" ", -1)[place];
     }

@@ -2,27 +2,27 @@ package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
 
-/** What a cluster is for: the state machine of its servers, and what clients ask of it. */
+/** The application that a simulated cluster runs: its state machine and its clients' operations. */
 public interface Workload {
 
-    /** A state machine for a new life of a server. */
+    /** Creates the state machine for a new incarnation of a server. */
     StateMachine machine(int server);
 
-    /** A client does something. */
+    /** Performs one client operation. */
     void operate(Call call);
 
-    /** A client does much at once, and waits for nothing; it may be that only this server ever hears of it. */
+    /** Sends many operations without waiting. They may never get beyond this server. */
     void crowd(Call call);
 
-    /** Clients give up on what is under way; a session may still wait for a server that it has turned away from. */
+    /** Abandons pending requests, since a session may still be waiting for a server that it no longer uses. */
     default void hangUp() {}
 
     /** The state of a machine, to compare it with that of another which has applied the same commands. */
     Object stateOf(StateMachine machine);
 
-    /** What was proposed and what was answered. */
+    /** The record of proposals and results. */
     Ledger ledger();
 
-    /** The run is over: what can only be seen now is checked now. */
+    /** Runs the checks that are only possible at the end of a run. */
     void finish();
 }

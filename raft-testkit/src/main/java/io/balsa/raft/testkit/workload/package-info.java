@@ -1,5 +1,3 @@
-/**
- * What clients do to a simulated cluster, and how it is seen that they are told the truth. Not exported.
- */
+/** The clients of a simulated cluster, and the checks of the results that they receive. Not exported. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.workload;

@@ -106,9 +106,7 @@ final class BusyEpisodes {
         writeToAll(30);
     }
 
-    /**
-     * The peers restore the corrupt entries. A group without peers would keep the store from opening.
-     */
+    /** The peers restore the corrupt entries. A group without peers would keep the store from opening. */
     void corruptLog() {
         writeToAll(8);
         cluster.settle();

@@ -17,9 +17,7 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
-/**
- * Crashes and restarts servers, corrupts their disks, and restarts those that stopped on a failure.
- */
+/** Crashes and restarts servers, corrupts their disks, and restarts those that stopped on a failure. */
 final class Caretaker {
 
     private static final long SECOND = 1_000_000_000L;
@@ -60,9 +58,7 @@ final class Caretaker {
         downNanos = new long[plan.size() + 1];
     }
 
-    /**
-     * Tracks which servers still have all their durable data.
-     */
+    /** Tracks which servers still have all their durable data. */
     Soundness soundness() {
         return soundness;
     }
@@ -71,9 +67,7 @@ final class Caretaker {
         return counters;
     }
 
-    /**
-     * Registers a listener for crashes.
-     */
+    /** Registers a listener for crashes. */
     void onCrash(Runnable listener) {
         onCrash = listener;
     }
@@ -85,23 +79,17 @@ final class Caretaker {
         onEnd = listener;
     }
 
-    /**
-     * The number of process and machine crashes so far.
-     */
+    /** The number of process and machine crashes so far. */
     int crashes() {
         return crashes;
     }
 
-    /**
-     * The violation found when a node stopped. It is stored because a future swallows what its callbacks throw.
-     */
+    /** The violation found when a node stopped. It is stored because a future swallows what its callbacks throw. */
     Optional<Violation> violation() {
         return violation;
     }
 
-    /**
-     * Stops injecting crashes.
-     */
+    /** Stops injecting crashes. */
     void calm() {
         calm = true;
         for (SimulatedServer server : servers) {
@@ -114,9 +102,7 @@ final class Caretaker {
 
     // --- stopping servers ---
 
-    /**
-     * Sets the length of this server's next outage, whatever causes it.
-     */
+    /** Sets the length of this server's next outage, whatever causes it. */
     void staysDown(SimulatedServer victim, long nanos) {
         downNanos[victim.number()] = nanos;
     }
@@ -139,18 +125,14 @@ final class Caretaker {
         comeBack(victim);
     }
 
-    /**
-     * Takes a server down until {@link #bringBack} is called.
-     */
+    /** Takes a server down until {@link #bringBack} is called. */
     void abandon(SimulatedServer server) {
         abandoned.set(server.number());
         server.crash(SimulatedDisk.Crash.PROCESS_ONLY);
         onEnd.accept(server.number());
     }
 
-    /**
-     * Brings all servers back.
-     */
+    /** Brings all servers back. */
     void bringBack() {
         abandoned.clear();
         servers.forEach(this::start);
@@ -169,9 +151,7 @@ final class Caretaker {
         });
     }
 
-    /**
-     * Handles a power cut in the middle of a disk operation.
-     */
+    /** Handles a power cut in the middle of a disk operation. */
     void onPowerCut() {
         for (SimulatedServer server : servers) {
             if (server.isPowerless()) {
@@ -184,9 +164,7 @@ final class Caretaker {
         }
     }
 
-    /**
-     * Handles a node that stopped itself on a failure, as it should: it is restarted after a delay.
-     */
+    /** Handles a node that stopped itself on a failure, as it should: it is restarted after a delay. */
     void onFailed(SimulatedServer victim, Throwable cause) {
         if (!Causes.isOfDisk(cause) || !victim.troubles().hasHit()) {
             violation = Optional.of(Causes.violationIn(cause)
@@ -210,7 +188,8 @@ final class Caretaker {
     // --- corruption ---
 
     /**
-     * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt last batch looks like a torn write, and discarding it could lose committed entries.
+     * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt last batch looks like a torn
+     * write, and discarding it could lose committed entries.
      */
     void rot(SimulatedServer victim, Draws chance) {
         victim.troubles().calm();
@@ -221,7 +200,9 @@ final class Caretaker {
     }
 
     /**
-     * Replaces a server's disk with an empty one. The server restarts with its original configuration, or as a joining node.
+     * Replaces a server's disk with an empty one. The server restarts with its original configuration, or as a joining
+     * node.
+     *
      * @param joins whether it restarts as a joining node; a server outside the initial membership always does
      */
     void wipe(SimulatedServer victim, boolean joins) {
@@ -240,7 +221,8 @@ final class Caretaker {
     // --- starting servers ---
 
     /**
-     * Starts a server. The start must succeed unless the term or vote is corrupt, in which case the node must report that.
+     * Starts a server. The start must succeed unless the term or vote is corrupt, in which case the node must report
+     * that.
      */
     void start(SimulatedServer server) {
         if (server.isUp() || soundness.isRuined(server)) {
@@ -274,9 +256,7 @@ final class Caretaker {
         soundness.ruin(server);
     }
 
-    /**
-     * The servers that are still able to start.
-     */
+    /** The servers that are still able to start. */
     List<SimulatedServer> sound() {
         List<SimulatedServer> sound = new ArrayList<>(servers);
         sound.removeIf(soundness::isRuined);

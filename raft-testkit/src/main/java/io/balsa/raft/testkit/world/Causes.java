@@ -4,16 +4,12 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.util.Optional;
 
-/**
- * Classifies the failure that stopped a node.
- */
+/** Classifies the failure that stopped a node. */
 final class Causes {
 
     private Causes() {}
 
-    /**
-     * The oracle's violation behind this failure, if any.
-     */
+    /** The oracle's violation behind this failure, if any. */
     static Optional<Violation> violationIn(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof Violation found) {
@@ -30,9 +26,7 @@ final class Causes {
                 .orElseGet(() -> new Violation("A1", where + ": " + cause, cause));
     }
 
-    /**
-     * Whether the storage caused this failure.
-     */
+    /** Whether the storage caused this failure. */
     static boolean isOfDisk(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof StorageException) {

@@ -20,12 +20,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * One run of a simulated cluster: a chaos phase with faults, then the {@link Peace}, in which first a quorum and then the whole cluster must make progress.
+ * One run of a simulated cluster: a chaos phase with faults, then the {@link Peace}, in which first a quorum and then
+ * the whole cluster must make progress.
  */
 public final class ClusterRun {
 
     /**
      * The outcome of a run.
+     *
      * @param hash equal for two runs with the same events
      * @param events the number of events executed
      * @param simulatedNanos the duration in virtual time
@@ -66,9 +68,7 @@ public final class ClusterRun {
     private Optional<Violation> foundMeanwhile = Optional.empty();
     private boolean isMeanwhile;
 
-    /**
-     * The run of the plan drawn from this seed.
-     */
+    /** The run of the plan drawn from this seed. */
     public ClusterRun(long seed) {
         this(Plan.of(seed));
     }
@@ -77,9 +77,7 @@ public final class ClusterRun {
         this(plan, new SeededDecisions(plan), new RegisterWorkload(plan), Optional.empty());
     }
 
-    /**
-     * Prepares a run; {@link #run} executes it.
-     */
+    /** Prepares a run; {@link #run} executes it. */
     public ClusterRun(Plan plan, Decisions decisions, Workload workload, Optional<Story> story) {
         this.plan = plan;
         this.decisions = decisions;
@@ -112,17 +110,13 @@ public final class ClusterRun {
                 (server, chance) -> clients.get(chance.nextInt(clients.size())).crowd(server, chance));
     }
 
-    /**
-     * Runs the full cross-server check after every event. This is slower, but does not change the run.
-     */
+    /** Runs the full cross-server check after every event. This is slower, but does not change the run. */
     public ClusterRun inSteps() {
         fullCheckEvery = 1;
         return this;
     }
 
-    /**
-     * Runs until the end or the first violation.
-     */
+    /** Runs until the end or the first violation. */
     public Result run() {
         Optional<Violation> violation = Optional.empty();
         try {
@@ -213,9 +207,7 @@ public final class ClusterRun {
         operator.end();
     }
 
-    /**
-     * Advances time. Under tolerable faults, commits may pause only briefly (L6).
-     */
+    /** Advances time. Under tolerable faults, commits may pause only briefly (L6). */
     private void passWorking(long nanos) {
         long bound = Peace.BOUND * plan.electionTimeoutMaxNanos();
         for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
@@ -226,15 +218,14 @@ public final class ClusterRun {
         }
     }
 
-    /**
-     * Advances virtual time.
-     */
+    /** Advances virtual time. */
     void pass(long nanos) {
         passUntil(() -> false, nanos);
     }
 
     /**
      * Advances virtual time until the condition holds.
+     *
      * @return whether it held within the given time
      */
     boolean passUntil(BooleanSupplier condition, long nanos) {
@@ -268,7 +259,8 @@ public final class ClusterRun {
     }
 
     /**
-     * Runs other events while one server blocks on its disk. Only one server does so at a time, so calls nest at most once.
+     * Runs other events while one server blocks on its disk. Only one server does so at a time, so calls nest at most
+     * once.
      */
     private void meanwhile(long nanos) {
         if (isMeanwhile) {

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compares the results that a group's clients receive with what its replicas apply. Each command increments a counter and returns it, so a history is linearizable if no command counts twice and no operation misses one that completed before it began.
+ * Compares the results that a group's clients receive with what its replicas apply. Each command increments a counter
+ * and returns it, so a history is linearizable if no command counts twice and no operation misses one that completed
+ * before it began.
  */
 final class CounterHistory {
 

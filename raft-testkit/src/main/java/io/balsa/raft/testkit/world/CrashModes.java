@@ -4,9 +4,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import java.util.List;
 
-/**
- * Draws how much unsynced data survives a crash.
- */
+/** Draws how much unsynced data survives a crash. */
 final class CrashModes {
 
     private static final List<Crash> ALL = List.of(Crash.values());
@@ -15,16 +13,12 @@ final class CrashModes {
 
     private CrashModes() {}
 
-    /**
-     * Draws any crash mode.
-     */
+    /** Draws any crash mode. */
     static Crash any(Draws draws) {
         return ALL.get(draws.nextInt(ALL.size()));
     }
 
-    /**
-     * Draws a mode for a power cut during a write, usually one that tears the write.
-     */
+    /** Draws a mode for a power cut during a write, usually one that tears the write. */
     static Crash torn(Draws draws) {
         return draws.nextBoolean() ? TORN.get(draws.nextInt(TORN.size())) : any(draws);
     }

@@ -3,9 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.testkit.plan.Fault;
 import java.util.BitSet;
 
-/**
- * A set of links that drop all messages until the cut is healed. Several cuts may include the same link.
- */
+/** A set of links that drop all messages until the cut is healed. Several cuts may include the same link. */
 final class Cut {
 
     private final Fault shape;
@@ -22,9 +20,7 @@ final class Cut {
         return shape;
     }
 
-    /**
-     * The server that this cut targets. Not every cut has one.
-     */
+    /** The server that this cut targets. Not every cut has one. */
     SimulatedServer victim() {
         return victim;
     }
@@ -38,9 +34,7 @@ final class Cut {
         return links.get(link);
     }
 
-    /**
-     * Records a dropped message, and returns whether it is the first.
-     */
+    /** Records a dropped message, and returns whether it is the first. */
     boolean stops() {
         boolean first = !stoppedAny;
         stoppedAny = true;

@@ -6,15 +6,14 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Requests a single-step membership change through the dedicated {@link MembershipAdmin} method.
- */
+/** Requests a single-step membership change through the dedicated {@link MembershipAdmin} method. */
 final class DirectCalls {
 
     private DirectCalls() {}
 
     /**
      * Sends the request.
+     *
      * @param before the membership for which the step was planned
      */
     static CompletableFuture<Membership> ask(MembershipAdmin admin, MembershipChange.Step step, Membership before) {

@@ -4,9 +4,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries to produce figure 3.7 of the dissertation (figure 8 of the paper): an entry of an earlier term reaches a majority, is not committed, and is overwritten. Random faults alone rarely get there, so this class scripts them.
+ * Tries to produce figure 3.7 of the dissertation (figure 8 of the paper): an entry of an earlier term reaches a
+ * majority, is not committed, and is overwritten. Random faults alone rarely get there, so this class scripts them.
  *
- * <p>The first leader is partitioned while clients write to it. The second is taken out as soon as it is elected. The first returns, replicates its old entries, and is taken out before it replicates any of its new term. The second returns and wins with a later last term. Election results and replication progress stay random.
+ * <p>The first leader is partitioned while clients write to it. The second is taken out as soon as it is elected. The
+ * first returns, replicates its old entries, and is taken out before it replicates any of its new term. The second
+ * returns and wins with a later last term. Election results and replication progress stay random.
  */
 final class FigureEight {
 
@@ -24,6 +27,7 @@ final class FigureEight {
 
     /**
      * Starts the scenario with the current leader.
+     *
      * @param isNear whether an entry of an earlier term is on a majority and not committed
      */
     FigureEight(World world, Partitions partitions, BooleanSupplier isNear, SimulatedServer leader) {
@@ -39,9 +43,7 @@ final class FigureEight {
         return over;
     }
 
-    /**
-     * Called when a server becomes leader.
-     */
+    /** Called when a server becomes leader. */
     void onLeader(SimulatedServer leader) {
         if (over || (leader.equals(first) && second == null)) {
             return;

@@ -16,9 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Repeats and withdraws an operator's membership changes, whatever their outcome, and checks the replies (R6).
- */
+/** Repeats and withdraws an operator's membership changes, whatever their outcome, and checks the replies (R6). */
 final class FollowUps {
 
     private static final long SECOND = 1_000_000_000L;
@@ -147,9 +145,7 @@ final class FollowUps {
         });
     }
 
-    /**
-     * The committed member records of those members whose disk has since been wiped.
-     */
+    /** The committed member records of those members whose disk has since been wiped. */
     private List<Member> wiped(List<Member> members) {
         return members.stream()
                 .flatMap(member -> roster.committed().member(member.id()).stream())

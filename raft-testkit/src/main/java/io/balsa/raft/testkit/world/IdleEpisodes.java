@@ -11,9 +11,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Faults that hit quiescent groups, which must recover without client traffic (G1).
- */
+/** Faults that hit quiescent groups, which must recover without client traffic (G1). */
 final class IdleEpisodes {
 
     private final HostCluster cluster;

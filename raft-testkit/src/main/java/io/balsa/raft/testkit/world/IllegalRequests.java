@@ -14,9 +14,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Draws admin requests that every node must refuse.
- */
+/** Draws admin requests that every node must refuse. */
 final class IllegalRequests {
 
     private static final long NOBODY = 999;
@@ -29,15 +27,15 @@ final class IllegalRequests {
         this.maxCommandBytes = maxCommandBytes;
     }
 
-    /**
-     * Returns one request, or none if the drawn kind does not apply to this membership.
-     */
+    /** Returns one request, or none if the drawn kind does not apply to this membership. */
     List<Request> draw(Errand errand, RaftStatus status, Draws chance) {
         return chance.nextInt(3) > 0 ? change(errand, status, chance) : other(errand, status, chance);
     }
 
     /**
-     * Requests the removal of all members except the leader and a voter that lost its store, which would leave no usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the loss.
+     * Requests the removal of all members except the leader and a voter that lost its store, which would leave no
+     * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the
+     * loss.
      */
     static Optional<Request> letGo(RaftStatus leader, long term, Notice.StoreLost lost) {
         Membership now = leader.membership();
@@ -113,9 +111,7 @@ final class IllegalRequests {
         };
     }
 
-    /**
-     * Returns an unused address.
-     */
+    /** Returns an unused address. */
     private static String fresh(NodeId id, Errand errand) {
         return SimulatedNetwork.address((int) id.value(), errand.number() * 10 + 9);
     }
@@ -136,7 +132,8 @@ final class IllegalRequests {
     }
 
     /**
-     * A request that must be refused for this reason, unless the membership has changed or a transient refusal comes first.
+     * A request that must be refused for this reason, unless the membership has changed or a transient refusal comes
+     * first.
      */
     private static List<Request> refused(
             String what, MembershipChange change, RaftStatus status, ChangeRefusal reason) {

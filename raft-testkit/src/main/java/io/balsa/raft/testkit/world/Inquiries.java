@@ -24,13 +24,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the results of admin requests. Every request to a node that stays up completes, with a result or one of the library's exceptions. A successful change is in the committed log, and a refused one is in no log.
+ * Checks the results of admin requests. Every request to a node that stays up completes, with a result or one of the
+ * library's exceptions. A successful change is in the committed log, and a refused one is in no log.
  */
 final class Inquiries {
 
-    /**
-     * Refusals that any request may receive.
-     */
+    /** Refusals that any request may receive. */
     private static final Set<ChangeRefusal> IN_THE_WAY = EnumSet.of(
             ChangeRefusal.NOT_LEADER,
             ChangeRefusal.NOT_READY,
@@ -55,6 +54,7 @@ final class Inquiries {
 
     /**
      * Creates a checker with no pending requests.
+     *
      * @param onRefused called for each refusal
      */
     Inquiries(World world, Roster roster, Consumer<ChangeRefusal> onRefused) {
@@ -64,24 +64,18 @@ final class Inquiries {
         roster.intended(this::targets);
     }
 
-    /**
-     * The violation found in a result. It is stored because a future swallows what its callbacks throw.
-     */
+    /** The violation found in a result. It is stored because a future swallows what its callbacks throw. */
     Optional<Violation> violation() {
         return violation;
     }
 
-    /**
-     * Whether a request is pending on the current incarnation of one of these servers.
-     */
+    /** Whether a request is pending on the current incarnation of one of these servers. */
     boolean areWaitingFor(List<SimulatedServer> some) {
         open.removeIf(question -> !question.isDue());
         return open.stream().anyMatch(question -> some.contains(question.server));
     }
 
-    /**
-     * The requested memberships that may still be appended.
-     */
+    /** The requested memberships that may still be appended. */
     List<Membership> targets() {
         List<Membership> targets = new ArrayList<>();
         for (Question question : open) {
@@ -94,6 +88,7 @@ final class Inquiries {
 
     /**
      * Sends a request.
+     *
      * @param then called on completion, with whether the request succeeded
      */
     void ask(Request request, SimulatedServer server, RaftNode node, Consumer<Boolean> then) {
@@ -122,9 +117,7 @@ final class Inquiries {
         });
     }
 
-    /**
-     * Records a retry, which may append a change that was refused the first time.
-     */
+    /** Records a retry, which may append a change that was refused the first time. */
     void onRepeated(MembershipChange change) {
         for (MembershipChange.Step step : change.steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -202,9 +195,7 @@ final class Inquiries {
         }
     }
 
-    /**
-     * Checks that no refused change was appended.
-     */
+    /** Checks that no refused change was appended. */
     void finish() {
         for (Request request : refused) {
             if (request.tag()

@@ -9,9 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/**
- * Counts the kinds of corruption found at startup, and those that a leader then repaired.
- */
+/** Counts the kinds of corruption found at startup, and those that a leader then repaired. */
 final class Mends {
 
     private final Coverage coverage;
@@ -23,9 +21,7 @@ final class Mends {
         this.mending = mending;
     }
 
-    /**
-     * Called when a server has recovered its storage.
-     */
+    /** Called when a server has recovered its storage. */
     void onRecovered(NodeId server, Recovery recovery) {
         boolean cut = recovery.repair().flatMap(Recovery.Mending::damage).isPresent();
         boolean damaged = cut || !recovery.snapshots().damaged().isEmpty();
@@ -42,9 +38,7 @@ final class Mends {
         }
     }
 
-    /**
-     * Called when a server has made more of its log durable.
-     */
+    /** Called when a server has made more of its log durable. */
     void onDurable(NodeId server) {
         if (waiting.containsKey(server) && !mending.test(server)) {
             coverage.count(waiting.remove(server));

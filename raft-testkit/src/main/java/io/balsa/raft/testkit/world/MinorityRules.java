@@ -46,9 +46,7 @@ final class MinorityRules {
         }
     }
 
-    /**
-     * Checks L8. The minority stays down.
-     */
+    /** Checks L8. The minority stays down. */
     void checkAfterRecovery() {
         run.passUntil(() -> allMembers(health -> !health.has(RaftHealth.Kind.CANNOT_VOTE)), boundNanos);
         stopMinority("L8", Counter.MINORITIES_STOPPED);

@@ -16,9 +16,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Injects the scheduled faults of a run, and skips those that the cluster could not be expected to survive.
- */
+/** Injects the scheduled faults of a run, and skips those that the cluster could not be expected to survive. */
 final class Nemesis {
 
     private static final long SECOND = 1_000_000_000L;
@@ -60,9 +58,7 @@ final class Nemesis {
         return caretaker;
     }
 
-    /**
-     * The number of scheduled faults that hit a server.
-     */
+    /** The number of scheduled faults that hit a server. */
     int strikes() {
         return strikes;
     }
@@ -73,9 +69,7 @@ final class Nemesis {
         }
     }
 
-    /**
-     * Ends the faults of the network and of all running servers.
-     */
+    /** Ends the faults of the network and of all running servers. */
     void end() {
         ended = true;
         figureEight = Optional.empty();
@@ -83,16 +77,12 @@ final class Nemesis {
         caretaker.calm();
     }
 
-    /**
-     * Sets the action that floods a partitioned leader with requests.
-     */
+    /** Sets the action that floods a partitioned leader with requests. */
     void crowdBy(BiConsumer<SimulatedServer, Draws> clients) {
         crowd = clients;
     }
 
-    /**
-     * Partitions a server in both directions for the given time.
-     */
+    /** Partitions a server in both directions for the given time. */
     void isolate(SimulatedServer victim, long nanos) {
         if (!ended) {
             partitions.isolate(victim, nanos);
@@ -100,9 +90,7 @@ final class Nemesis {
         }
     }
 
-    /**
-     * Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects.
-     */
+    /** Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects. */
     private void crowd(SimulatedServer victim, Draws chance) {
         if (victim.leads() && chance.chance(0.7)) {
             crowd.accept(victim, chance);
@@ -160,7 +148,8 @@ final class Nemesis {
     }
 
     /**
-     * Leaves a leader connected to one follower only, and stalls its disk. The next leader's overwrites then queue behind the stalled write.
+     * Leaves a leader connected to one follower only, and stalls its disk. The next leader's overwrites then queue
+     * behind the stalled write.
      */
     private void leaveTo(SimulatedServer last, SimulatedServer leader, long nanos, Draws chance) {
         partitions.leaveTo(last, leader, nanos);
@@ -184,7 +173,8 @@ final class Nemesis {
     }
 
     /**
-     * Takes out the next leader once a follower knows that the first entry of its term is committed. The leader after it then sends that commit index to the paused server, which has received only that entry.
+     * Takes out the next leader once a follower knows that the first entry of its term is committed. The leader after
+     * it then sends that commit index to the paused server, which has received only that entry.
      */
     private void relay(SimulatedServer leader, long term, long before, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
@@ -201,7 +191,8 @@ final class Nemesis {
     }
 
     /**
-     * With CheckQuorum, a leader that receives no messages must step down in time, unless it is a quorum by itself (L7).
+     * With CheckQuorum, a leader that receives no messages must step down in time, unless it is a quorum by itself
+     * (L7).
      */
     private void requireToStepDown(SimulatedServer leader, Cut cut) {
         boolean hearsNobody = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
@@ -232,9 +223,7 @@ final class Nemesis {
         return leader().orElse(null);
     }
 
-    /**
-     * The server that considers itself leader in the highest term, if any.
-     */
+    /** The server that considers itself leader in the highest term, if any. */
     Optional<SimulatedServer> leader() {
         SimulatedServer leader = null;
         long term = 0;
@@ -269,9 +258,7 @@ final class Nemesis {
         return servers.get((int) id.value() - 1);
     }
 
-    /**
-     * Sometimes pauses a leader after its core admitted a lease read and before the query runs.
-     */
+    /** Sometimes pauses a leader after its core admitted a lease read and before the query runs. */
     void onLeaseGranted(SimulatedServer leader) {
         if (!ended && plan.faults().contains(Fault.PAUSE) && leasePauses.chance(0.03)) {
             world.tell("nemesis", () -> "pauses " + leader + " during a lease read");
@@ -279,9 +266,7 @@ final class Nemesis {
         }
     }
 
-    /**
-     * Called when a server becomes leader.
-     */
+    /** Called when a server becomes leader. */
     void onLeader(SimulatedServer leader) {
         if (figureEight.isPresent() && !figureEight.get().isOver()) {
             figureEight.get().onLeader(leader);
@@ -313,17 +298,13 @@ final class Nemesis {
         }
     }
 
-    /**
-     * Draws the number of a different server, if there is one.
-     */
+    /** Draws the number of a different server, if there is one. */
     private int another(SimulatedServer than, Draws chance) {
         int drawn = 1 + chance.nextInt(servers.size());
         return drawn == than.number() ? drawn % servers.size() + 1 : drawn;
     }
 
-    /**
-     * Crashes a server in the same way as a scheduled fault.
-     */
+    /** Crashes a server in the same way as a scheduled fault. */
     void crash(SimulatedServer victim, long awayNanos, Draws chance) {
         if (!ended && canHurt(Fault.CRASH, victim)) {
             caretaker.staysDown(victim, awayNanos);
@@ -331,9 +312,7 @@ final class Nemesis {
         }
     }
 
-    /**
-     * Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss.
-     */
+    /** Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss. */
     private boolean canHurt(Fault fault, SimulatedServer victim) {
         boolean wiped = fault == Fault.WIPE;
         boolean waits = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
@@ -345,9 +324,7 @@ final class Nemesis {
                 && (!wiped || soundness.canBeWiped(victim));
     }
 
-    /**
-     * Injects a fault that takes a server down, now or soon.
-     */
+    /** Injects a fault that takes a server down, now or soon. */
     private void hurt(Strike strike, SimulatedServer victim, Draws chance) {
         caretaker.staysDown(victim, strike.lastsNanos());
         if (!plan.isGentle() && (strike.fault() == Fault.SYNC_FAILURE || strike.fault() == Fault.IO_ERROR)) {

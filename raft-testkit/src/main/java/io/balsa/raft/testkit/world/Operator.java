@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Simulates an operator who sends admin requests at the least convenient moments, including requests that must be refused.
+ * Simulates an operator who sends admin requests at the least convenient moments, including requests that must be
+ * refused.
  */
 final class Operator {
 
@@ -26,7 +27,8 @@ final class Operator {
     private record Waiting(Errand errand, long untilNanos) {}
 
     /**
-     * A fault that waits until a joint membership takes effect at the victim, or at a server that received it from the victim.
+     * A fault that waits until a joint membership takes effect at the victim, or at a server that received it from the
+     * victim.
      */
     private record Blow(int victim, boolean heard, long untilNanos, long soonNanos, Runnable what) {}
 
@@ -44,9 +46,7 @@ final class Operator {
     private final boolean isGentle;
     private boolean ended;
 
-    /**
-     * Creates an operator that is idle until it is started.
-     */
+    /** Creates an operator that is idle until it is started. */
     Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, Roster roster) {
         this.world = world;
         this.nemesis = nemesis;
@@ -72,9 +72,7 @@ final class Operator {
         }
     }
 
-    /**
-     * Stops sending requests. Pending ones may still complete.
-     */
+    /** Stops sending requests. Pending ones may still complete. */
     void end() {
         ended = true;
         followUps.end();
@@ -82,23 +80,17 @@ final class Operator {
         awaitingJoint.clear();
     }
 
-    /**
-     * The violation found in the result of a request.
-     */
+    /** The violation found in the result of a request. */
     Optional<Violation> violation() {
         return inquiries.violation();
     }
 
-    /**
-     * Whether a request is pending on the current incarnation of one of these servers.
-     */
+    /** Whether a request is pending on the current incarnation of one of these servers. */
     boolean isWaitingFor(List<SimulatedServer> some) {
         return inquiries.areWaitingFor(some);
     }
 
-    /**
-     * Checks at the end of the run that no refused change was appended.
-     */
+    /** Checks at the end of the run that no refused change was appended. */
     void finish() {
         inquiries.finish();
     }
@@ -116,23 +108,17 @@ final class Operator {
         }
     }
 
-    /**
-     * Called when a server becomes leader.
-     */
+    /** Called when a server becomes leader. */
     void onLeader() {
         onMoment(Moment.NEW_LEADER);
     }
 
-    /**
-     * Called when a snapshot chunk is sent.
-     */
+    /** Called when a snapshot chunk is sent. */
     void onSnapshotSent() {
         onMoment(Moment.INSTALLING);
     }
 
-    /**
-     * Called when the joint membership of a requested change takes effect at a server.
-     */
+    /** Called when the joint membership of a requested change takes effect at a server. */
     void onJoint(SimulatedServer server, boolean leads) {
         for (Blow one : List.copyOf(awaitingJoint)) {
             boolean isIt = one.heard ? !leads && isLeader(one.victim) : one.victim == server.number() && leads;
@@ -146,7 +132,8 @@ final class Operator {
     }
 
     /**
-     * Called when a leader finds that a voter lost its store. The leader demotes that voter at its next heartbeat. Until then, an operator that sends illegal requests tries to remove the intact voters.
+     * Called when a leader finds that a voter lost its store. The leader demotes that voter at its next heartbeat.
+     * Until then, an operator that sends illegal requests tries to remove the intact voters.
      */
     void onStoreLost(SimulatedServer leader, Notice.StoreLost lost) {
         if (illegal.isPresent() && !ended) {
@@ -241,9 +228,7 @@ final class Operator {
                                 ask(errand, transfer, leader, leader.node().orElseThrow())));
     }
 
-    /**
-     * Brings back the servers that are about to join.
-     */
+    /** Brings back the servers that are about to join. */
     private void prepare(Request request) {
         Optional<Membership> target = request.target();
         for (SimulatedServer server : servers) {
@@ -253,9 +238,7 @@ final class Operator {
         }
     }
 
-    /**
-     * Stops some removed servers. The others may not know that they were removed, and keep campaigning.
-     */
+    /** Stops some removed servers. The others may not know that they were removed, and keep campaigning. */
     private void after(Request request) {
         for (SimulatedServer server : servers) {
             boolean removed = request.removes(server.id())
@@ -269,9 +252,7 @@ final class Operator {
         }
     }
 
-    /**
-     * Usually injects a fault during the joint phase, if the change has one.
-     */
+    /** Usually injects a fault during the joint phase, if the change has one. */
     private void then(Errand errand, SimulatedServer asked, Draws chance) {
         Moment moment = errand.moment();
         long soon = chance.between(0, errand.withinNanos());

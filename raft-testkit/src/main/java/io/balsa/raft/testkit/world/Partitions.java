@@ -5,9 +5,7 @@ import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Strike;
 import java.util.List;
 
-/**
- * Partitions the network in shapes that are known to be hard for Raft, and heals it again.
- */
+/** Partitions the network in shapes that are known to be hard for Raft, and heals it again. */
 final class Partitions {
 
     private static final int FLAPS = 6;
@@ -34,17 +32,13 @@ final class Partitions {
         return cut;
     }
 
-    /**
-     * Partitions a server for the given time.
-     */
+    /** Partitions a server for the given time. */
     void isolate(SimulatedServer victim, long nanos) {
         Cut cut = cutOff(victim);
         world.in(nanos, () -> network.mend(cut));
     }
 
-    /**
-     * Leaves the victim connected to only one other server for the given time.
-     */
+    /** Leaves the victim connected to only one other server for the given time. */
     void leaveTo(SimulatedServer last, SimulatedServer victim, long nanos) {
         Cut cut = new Cut(Fault.ISOLATION, victim);
         for (SimulatedServer other : servers) {
@@ -60,9 +54,7 @@ final class Partitions {
         network.mend(cut);
     }
 
-    /**
-     * Partitions a server until the returned cut is healed.
-     */
+    /** Partitions a server until the returned cut is healed. */
     Cut cutOff(SimulatedServer victim) {
         Cut cut = new Cut(Fault.ISOLATION, victim);
         for (SimulatedServer other : servers) {
@@ -75,9 +67,7 @@ final class Partitions {
         return cut;
     }
 
-    /**
-     * Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue.
-     */
+    /** Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue. */
     private void hold(Cut cut, long nanos) {
         if (network.isFair()) {
             return;
@@ -113,9 +103,7 @@ final class Partitions {
         return cut;
     }
 
-    /**
-     * Draws a position for every server, counted from 0. The victim's is 0.
-     */
+    /** Draws a position for every server, counted from 0. The victim's is 0. */
     private static int[] shuffled(int size, int victim, Draws chance) {
         int[] places = new int[size + 1];
         for (int i = 1; i <= size; i++) {

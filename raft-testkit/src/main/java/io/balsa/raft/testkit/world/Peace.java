@@ -22,7 +22,11 @@ import java.util.function.Supplier;
 /**
  * The phase after the faults, which checks liveness.
  *
- * <p>First a randomly drawn set of servers that contains a quorum, the <i>core</i>, runs while all others are down or partitioned. It must elect a leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then stay in place although the partitioned servers keep campaigning (L4). Next all servers return, converge, and complete every pending request. Finally, a server that receives no messages must not depose the leader, and the cluster must survive the loss of a minority ({@link MinorityRules}).
+ * <p>First a randomly drawn set of servers that contains a quorum, the <i>core</i>, runs while all others are down or
+ * partitioned. It must elect a leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then
+ * stay in place although the partitioned servers keep campaigning (L4). Next all servers return, converge, and complete
+ * every pending request. Finally, a server that receives no messages must not depose the leader, and the cluster must
+ * survive the loss of a minority ({@link MinorityRules}).
  */
 final class Peace {
 
@@ -80,9 +84,7 @@ final class Peace {
         minority.checkAfterRecovery();
     }
 
-    /**
-     * Restores the settings that the operator changed.
-     */
+    /** Restores the settings that the operator changed. */
     private void switchBack() {
         for (SimulatedServer server : run.servers()) {
             server.node().ifPresent(node -> {
@@ -95,9 +97,11 @@ final class Peace {
     }
 
     /**
-     * Chooses the core: intact servers that include an electable one and form a quorum in every membership that may still take effect, and possibly more servers.
+     * Chooses the core: intact servers that include an electable one and form a quorum in every membership that may
+     * still take effect, and possibly more servers.
      *
-     * <p>Returns false if there is no such set. That includes the case where a learner holds an uncommitted entry from a server that is no longer intact, and its vote is needed in a membership that it does not know.
+     * <p>Returns false if there is no such set. That includes the case where a learner holds an uncommitted entry from
+     * a server that is no longer intact, and its vote is needed in a membership that it does not know.
      */
     private boolean chooseCore() {
         List<SimulatedServer> others = new ArrayList<>();
@@ -127,16 +131,15 @@ final class Peace {
         return suffices && canElect;
     }
 
-    /**
-     * Those of these servers that are current members.
-     */
+    /** Those of these servers that are current members. */
     private List<SimulatedServer> membersOf(List<SimulatedServer> some) {
         Membership membership = run.roster().committed();
         return some.stream().filter(server -> membership.contains(server.id())).toList();
     }
 
     /**
-     * Stops the servers outside the core, or lets them send but not receive. In the latter case a leader steps down only with CheckQuorum.
+     * Stops the servers outside the core, or lets them send but not receive. In the latter case a leader steps down
+     * only with CheckQuorum.
      */
     private void leaveAlone() {
         boolean deaf = mayShout();
@@ -168,7 +171,8 @@ final class Peace {
     }
 
     /**
-     * Whether a server that cannot receive may keep sending. Without PreVote it could block elections forever if it has a higher priority than the others: each grants it a vote and resets its election timer.
+     * Whether a server that cannot receive may keep sending. Without PreVote it could block elections forever if it has
+     * a higher priority than the others: each grants it a vote and resets its election timer.
      */
     private boolean mayShout() {
         Set<Act> acts = run.plan().upkeep().acts();
@@ -180,9 +184,7 @@ final class Peace {
         require("L1", run.passUntil(() -> leader().isPresent(), boundNanos), "no leader is elected");
     }
 
-    /**
-     * Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long.
-     */
+    /** Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long. */
     private void awaitDisks(Collection<SimulatedServer> servers) {
         run.passUntil(() -> servers.stream().noneMatch(SimulatedServer::isStalled), LONGEST_STALL_NANOS);
     }
@@ -191,9 +193,7 @@ final class Peace {
         return run.nemesis().leader().filter(core::contains);
     }
 
-    /**
-     * Restarts the clients and directs them to the core, which must serve them.
-     */
+    /** Restarts the clients and directs them to the core, which must serve them. */
     private void serve() {
         Answers answers = run.workload().ledger().answers();
         long writes = answers.of(Answers.Kind.ACKNOWLEDGED) + SERVED;
@@ -204,9 +204,7 @@ final class Peace {
         require("L2", served, "the core has a leader and does not serve");
     }
 
-    /**
-     * Checks that these servers converge on the same applied index and state.
-     */
+    /** Checks that these servers converge on the same applied index and state. */
     private void agree(Supplier<List<SimulatedServer>> all, String who) {
         run.clients().forEach(SimulatedClient::stop);
         boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
@@ -251,7 +249,8 @@ final class Peace {
     }
 
     /**
-     * Repeatedly gives one server a false report that the leader's process is gone, and all servers such a report about a follower. The leader must stay in place.
+     * Repeatedly gives one server a false report that the leader's process is gone, and all servers such a report about
+     * a follower. The leader must stay in place.
      */
     private void spreadRumours(SimulatedServer leader) {
         Draws chance = Draws.stream(run.plan().seed(), "rumours");
@@ -287,9 +286,7 @@ final class Peace {
         }
     }
 
-    /**
-     * Checks that the leader stays in place while servers that cannot receive keep requesting votes.
-     */
+    /** Checks that the leader stays in place while servers that cannot receive keep requesting votes. */
     private void stayStable(SimulatedServer leader) {
         long term = leader.term();
         requireStable(leader, term, losesLeadership(leader));
@@ -306,7 +303,8 @@ final class Peace {
     }
 
     /**
-     * Checks that every request to a running node has completed, now that the servers have converged. Removed servers are exempt, because they never learn the outcome.
+     * Checks that every request to a running node has completed, now that the servers have converged. Removed servers
+     * are exempt, because they never learn the outcome.
      */
     private void answerAll() {
         run.clients().forEach(SimulatedClient::stop);
@@ -325,7 +323,8 @@ final class Peace {
     }
 
     /**
-     * Checks that a server that cannot receive does not depose the leader. The clients are idle, so its log stays up to date and is no reason to refuse it a vote.
+     * Checks that a server that cannot receive does not depose the leader. The clients are idle, so its log stays up to
+     * date and is no reason to refuse it a vote.
      */
     private void stayDespiteWhoeverShouts() {
         run.clients().forEach(SimulatedClient::stop);

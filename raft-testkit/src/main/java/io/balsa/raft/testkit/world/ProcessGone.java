@@ -1,8 +1,6 @@
 package io.balsa.raft.testkit.world;
 
-/**
- * Unwinds a thread whose process crashed while it was blocked on its disk.
- */
+/** Unwinds a thread whose process crashed while it was blocked on its disk. */
 final class ProcessGone extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -14,6 +14,7 @@ import java.util.function.Function;
 
 /**
  * An admin request to a node.
+ *
  * @param what a description for the trace
  * @param ask sends the request
  * @param target the intended membership, if this is a membership change that may succeed
@@ -37,9 +38,7 @@ record Request(
         boolean stopsWhoGoes,
         Optional<MembershipChange> repeatable) {
 
-    /**
-     * A request that may succeed and does not change the membership.
-     */
+    /** A request that may succeed and does not change the membership. */
     static Request plain(String what, Function<RaftNode, CompletableFuture<?>> ask) {
         return new Request(
                 what,
@@ -54,9 +53,7 @@ record Request(
                 Optional.empty());
     }
 
-    /**
-     * A request that must be refused, for one of these reasons or a transient one.
-     */
+    /** A request that must be refused, for one of these reasons or a transient one. */
     static Request illegal(String what, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> ask) {
         return new Request(
                 what,
@@ -71,17 +68,13 @@ record Request(
                 Optional.empty());
     }
 
-    /**
-     * Returns a copy with an address that must never appear in a log.
-     */
+    /** Returns a copy with an address that must never appear in a log. */
     Request tagged(String address) {
         return new Request(
                 what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsWhoGoes, repeatable);
     }
 
-    /**
-     * Whether this request removes the given server.
-     */
+    /** Whether this request removes the given server. */
     boolean removes(NodeId id) {
         return going.contains(id);
     }

@@ -22,9 +22,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Draws the requests of an admin action, limited to those that leave the cluster able to make progress.
- */
+/** Draws the requests of an admin action, limited to those that leave the cluster able to make progress. */
 final class Requests {
 
     private static final int MOST_STEPS = 4;
@@ -44,9 +42,7 @@ final class Requests {
         illegal = new IllegalRequests(servers, config.maxCommandBytes());
     }
 
-    /**
-     * Returns the requests in the order of sending; empty if none is possible.
-     */
+    /** Returns the requests in the order of sending; empty if none is possible. */
     List<Request> draw(Errand errand, RaftStatus status, Draws chance) {
         Act act = errand.act();
         if (act == Act.ILLEGAL) {
@@ -140,9 +136,7 @@ final class Requests {
                 act == Act.SEVERAL ? Optional.empty() : Optional.of(wish.change())));
     }
 
-    /**
-     * The unused address that identifies this change, if any.
-     */
+    /** The unused address that identifies this change, if any. */
     private static Optional<String> tag(Wish wish) {
         for (MembershipChange.Step step : wish.change().steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -169,9 +163,7 @@ final class Requests {
         return acts.get(chance.nextInt(acts.size()));
     }
 
-    /**
-     * The context that all steps of one change share.
-     */
+    /** The context that all steps of one change share. */
     private record Step(int place, NodeId asked, List<String> words) {}
 
     private void step(Act act, Wish wish, Step step, Draws chance) {
@@ -231,9 +223,7 @@ final class Requests {
         });
     }
 
-    /**
-     * Picks a candidate at random, with a bias towards the preferred one.
-     */
+    /** Picks a candidate at random, with a bias towards the preferred one. */
     private static Optional<NodeId> pick(Collection<NodeId> among, Optional<NodeId> preferred, Draws chance) {
         List<NodeId> all = new ArrayList<>(among);
         if (preferred.isPresent() && chance.chance(0.3) && all.contains(preferred.get())) {

@@ -27,20 +27,17 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Tracks the membership with a view of all logs: the committed membership, and the later ones that may still take effect.
+ * Tracks the membership with a view of all logs: the committed membership, and the later ones that may still take
+ * effect.
  */
 final class Roster {
 
-    /**
-     * A membership and its log index.
-     */
+    /** A membership and its log index. */
     record Placed(long index, Membership membership) {}
 
     private record Written(long number, Placed inEffect, long lastIndex) {}
 
-    /**
-     * The memberships in one server's log.
-     */
+    /** The memberships in one server's log. */
     private static final class Log {
         private final NavigableMap<Long, Membership> memberships = new TreeMap<>();
         private final Deque<Written> unsynced = new ArrayDeque<>();
@@ -67,9 +64,7 @@ final class Roster {
 
     // --- events ---
 
-    /**
-     * Called when a server has started with this stored state.
-     */
+    /** Called when a server has started with this stored state. */
     void onStart(NodeId id, StoredState stored) {
         Log log = log(id);
         log.memberships.clear();
@@ -83,16 +78,12 @@ final class Roster {
         log.hasEntries = stored.last().index() > 0;
     }
 
-    /**
-     * Called when a server's process has ended.
-     */
+    /** Called when a server's process has ended. */
     void onGone(NodeId id) {
         log(id).unsynced.clear();
     }
 
-    /**
-     * Called when a server's disk was wiped.
-     */
+    /** Called when a server's disk was wiped. */
     void onWiped(NodeId id) {
         logs.remove(id);
     }
@@ -102,9 +93,7 @@ final class Roster {
                 .map(entry -> new Placed(entry.getKey(), entry.getValue()));
     }
 
-    /**
-     * Called when a server's core has produced a Ready.
-     */
+    /** Called when a server's core has produced a Ready. */
     void onReady(NodeId id, RaftCore core, Ready ready) {
         Log log = log(id);
         for (EntryRun run : ready.entries()) {
@@ -160,9 +149,7 @@ final class Roster {
         }
     }
 
-    /**
-     * Called when a server's Readies up to this number are durable.
-     */
+    /** Called when a server's Readies up to this number are durable. */
     void onDurable(NodeId id, long number) {
         Log log = log(id);
         while (!log.unsynced.isEmpty() && log.unsynced.peek().number <= number) {
@@ -172,39 +159,29 @@ final class Roster {
         }
     }
 
-    /**
-     * Sets the source of the requested memberships that may still be appended.
-     */
+    /** Sets the source of the requested memberships that may still be appended. */
     void intended(Supplier<List<Membership>> targets) {
         intended = targets;
     }
 
     // --- queries ---
 
-    /**
-     * The latest committed membership.
-     */
+    /** The latest committed membership. */
     Membership committed() {
         return committed.lastEntry().getValue();
     }
 
-    /**
-     * The log index of the latest committed membership.
-     */
+    /** The log index of the latest committed membership. */
     long committedIndex() {
         return committed.lastKey();
     }
 
-    /**
-     * Whether this membership was ever committed.
-     */
+    /** Whether this membership was ever committed. */
     boolean wasCommitted(Membership membership) {
         return committed.containsValue(membership);
     }
 
-    /**
-     * Whether this membership was committed at this index or a later one.
-     */
+    /** Whether this membership was committed at this index or a later one. */
     boolean wasCommittedSince(Membership membership, long index) {
         return committed.tailMap(index, true).containsValue(membership);
     }
@@ -214,9 +191,7 @@ final class Roster {
         return committed.floorEntry(index).getValue();
     }
 
-    /**
-     * The committed membership, and all that may still take effect after it.
-     */
+    /** The committed membership, and all that may still take effect after it. */
     List<Membership> possible() {
         List<Membership> possible = new ArrayList<>();
         possible.add(committed());
@@ -229,7 +204,8 @@ final class Roster {
     }
 
     /**
-     * Adds the memberships that arise as the leader automatically promotes, one by one, the voters that it demoted for a lost disk.
+     * Adds the memberships that arise as the leader automatically promotes, one by one, the voters that it demoted for
+     * a lost disk.
      */
     private List<Membership> withVotesGivenBack(Membership membership) {
         List<Membership> all = new ArrayList<>(List.of(membership));
@@ -250,16 +226,12 @@ final class Roster {
         return new Membership(membership.members(), voters, new TreeSet<>(), learners);
     }
 
-    /**
-     * Whether a server is in any {@linkplain #possible possible} membership.
-     */
+    /** Whether a server is in any {@linkplain #possible possible} membership. */
     boolean mayBelong(NodeId id) {
         return possible().stream().anyMatch(membership -> membership.contains(id));
     }
 
-    /**
-     * Whether a membership with this address was ever appended to a log.
-     */
+    /** Whether a membership with this address was ever appended to a log. */
     boolean hasAppended(String address) {
         return addresses.contains(address);
     }
@@ -269,16 +241,15 @@ final class Roster {
         return ledTerms.getOrDefault(id, 0L);
     }
 
-    /**
-     * Whether a server has appended no entry since its disk was last empty.
-     */
+    /** Whether a server has appended no entry since its disk was last empty. */
     boolean isBlank(NodeId id) {
         Log log = logs.get(id);
         return log == null || !log.hasEntries;
     }
 
     /**
-     * Whether every possible candidate has this server's store id in a membership committed on its disk. If so, a second vote that the server casts after losing its disk cannot elect a leader.
+     * Whether every possible candidate has this server's store id in a membership committed on its disk. If so, a
+     * second vote that the server casts after losing its disk cannot elect a leader.
      */
     boolean isKnownToAll(NodeId id) {
         for (var entry : logs.entrySet()) {

@@ -11,9 +11,7 @@ final class ServerClock implements Clock {
     private final long originNanos;
     private final int ppm;
 
-    /**
-     * Creates a clock that runs fast by {@code ppm} parts per million.
-     */
+    /** Creates a clock that runs fast by {@code ppm} parts per million. */
     ServerClock(World world, long originNanos, int ppm) {
         this.world = world;
         this.originNanos = originNanos;

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Injects faults into a server's disk. An armed fault fires once, at the next matching operation.
- */
+/** Injects faults into a server's disk. An armed fault fires once, at the next matching operation. */
 final class ServerDisk implements SimulatedDisk.Faults {
 
     private final Draws draws;
@@ -50,58 +48,42 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return receptionHasFailed;
     }
 
-    /**
-     * Arms an I/O error after this many operations.
-     */
+    /** Arms an I/O error after this many operations. */
     void failAfter(int operations) {
         operationsToError = operations;
     }
 
-    /**
-     * Arms a power cut after this many operations.
-     */
+    /** Arms a power cut after this many operations. */
     void cutPowerAfter(int operations) {
         operationsToCut = operations;
     }
 
-    /**
-     * Whether the power was cut, so that the machine is about to crash.
-     */
+    /** Whether the power was cut, so that the machine is about to crash. */
     boolean isPowerless() {
         return powerless;
     }
 
-    /**
-     * Arms a power cut between the write of the term and vote and the write of the entries of the same batch.
-     */
+    /** Arms a power cut between the write of the term and vote and the write of the entries of the same batch. */
     void cutPowerAfterHardState() {
         cutsAfterHardState = true;
     }
 
-    /**
-     * Arms a power cut during a write of the term and vote.
-     */
+    /** Arms a power cut during a write of the term and vote. */
     void cutPowerInHardState() {
         cutsInHardState = true;
     }
 
-    /**
-     * Arms a power cut during a write of entries.
-     */
+    /** Arms a power cut during a write of entries. */
     void cutPowerInLog() {
         cutsInLog = true;
     }
 
-    /**
-     * Arms a power cut in the directory sync that publishes the nth snapshot from now.
-     */
+    /** Arms a power cut in the directory sync that publishes the nth snapshot from now. */
     void cutPowerInPublication(int nth) {
         publicationsToCut = nth;
     }
 
-    /**
-     * Arms a power cut for when the database reaches this step.
-     */
+    /** Arms a power cut for when the database reaches this step. */
     void cutPowerAt(SimulatedDatabase.Step step) {
         cutStep = step;
     }
@@ -116,9 +98,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return true;
     }
 
-    /**
-     * Disarms pending faults. Those that have fired keep their effect.
-     */
+    /** Disarms pending faults. Those that have fired keep their effect. */
     void calm() {
         publicationsToCut = 0;
         cutStep = null;
@@ -130,9 +110,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
         cutsAfterHardState = false;
     }
 
-    /**
-     * Resets the state that belongs to one process.
-     */
+    /** Resets the state that belongs to one process. */
     void restarted() {
         hit = false;
         syncHasFailed = false;
@@ -142,23 +120,17 @@ final class ServerDisk implements SimulatedDisk.Faults {
         wroteHardState = false;
     }
 
-    /**
-     * Marks the end of a batch of writes.
-     */
+    /** Marks the end of a batch of writes. */
     void onSynced() {
         wroteHardState = false;
     }
 
-    /**
-     * Whether a fault has fired in this incarnation, so that the node may stop.
-     */
+    /** Whether a fault has fired in this incarnation, so that the node may stop. */
     boolean hasHit() {
         return hit;
     }
 
-    /**
-     * Whether the power was cut after the term and vote were written and before the entries of the same batch.
-     */
+    /** Whether the power was cut after the term and vote were written and before the entries of the same batch. */
     boolean wentBetweenWrites() {
         return betweenWrites;
     }
@@ -230,9 +202,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
         return file.startsWith("log-");
     }
 
-    /**
-     * Occasionally makes a read or write short.
-     */
+    /** Occasionally makes a read or write short. */
     @Override
     public int atMost(Operation operation, String file, int bytes) {
         return bytes > 1 && draws.chance(0.02) ? 1 + draws.nextInt(bytes) : bytes;

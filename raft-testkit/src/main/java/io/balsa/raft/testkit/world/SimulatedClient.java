@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A client that sends one request at a time, each to a random server.
- */
+/** A client that sends one request at a time, each to a random server. */
 final class SimulatedClient {
 
     private static final long PATIENCE_NANOS = 3_000_000_000L;
@@ -48,52 +46,38 @@ final class SimulatedClient {
         this.number = number;
     }
 
-    /**
-     * Starts or resumes sending requests.
-     */
+    /** Starts or resumes sending requests. */
     void start() {
         stopped = false;
         next();
     }
 
-    /**
-     * Stops sending new requests.
-     */
+    /** Stops sending new requests. */
     void stop() {
         stopped = true;
     }
 
-    /**
-     * Enters the liveness phase: see {@link Decisions#FIRST_STEP_OF_PEACE}.
-     */
+    /** Enters the liveness phase: see {@link Decisions#FIRST_STEP_OF_PEACE}. */
     void peace() {
         steps = Decisions.FIRST_STEP_OF_PEACE - 1;
     }
 
-    /**
-     * Sends only to these servers from now on. A permanently partitioned server would never reply.
-     */
+    /** Sends only to these servers from now on. A permanently partitioned server would never reply. */
     void turnTo(List<SimulatedServer> some) {
         asked = List.copyOf(some);
     }
 
-    /**
-     * Sends to any server from now on.
-     */
+    /** Sends to any server from now on. */
     void turnToAll() {
         asked = servers;
     }
 
-    /**
-     * Whether a request is pending on the current incarnation of one of these servers.
-     */
+    /** Whether a request is pending on the current incarnation of one of these servers. */
     boolean isWaitingFor(List<SimulatedServer> some) {
         return unanswered.stream().anyMatch(question -> question.isDue() && some.contains(question.server));
     }
 
-    /**
-     * Floods this server with requests, in addition to the regular steps.
-     */
+    /** Floods this server with requests, in addition to the regular steps. */
     void crowd(SimulatedServer server, Draws chance) {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
@@ -137,9 +121,7 @@ final class SimulatedClient {
         }));
     }
 
-    /**
-     * Picks the server for a step: often one that considers itself leader, although it may be deposed.
-     */
+    /** Picks the server for a step: often one that considers itself leader, although it may be deposed. */
     private SimulatedServer serverFor(ClientStep step, Draws chance) {
         int drawn = step.server() - 1;
         if (chance.nextBoolean()) {

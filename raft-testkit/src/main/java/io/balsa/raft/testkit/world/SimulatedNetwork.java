@@ -26,39 +26,31 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries frames between simulated servers. It loses, duplicates, delays and reorders them, and cuts links in one or both directions. Servers are numbered from 1.
+ * Carries frames between simulated servers. It loses, duplicates, delays and reorders them, and cuts links in one or
+ * both directions. Servers are numbered from 1.
  */
 final class SimulatedNetwork {
 
-    /**
-     * Observes every message.
-     */
+    /** Observes every message. */
     interface Watcher {
 
         /**
          * The message is about to be delivered.
+         *
          * @param sentNumber its position in the link's sending order
          */
         default void onDelivered(Message message, int link, long sentNumber) {}
 
-        /**
-         * The message was dropped at random.
-         */
+        /** The message was dropped at random. */
         default void onLost(Message message) {}
 
-        /**
-         * A duplicate of the message is about to be delivered.
-         */
+        /** A duplicate of the message is about to be delivered. */
         default void onRepeated(Message message) {}
 
-        /**
-         * A cut dropped the message.
-         */
+        /** A cut dropped the message. */
         default void onStopped(Message message) {}
 
-        /**
-         * This cut has dropped its first message.
-         */
+        /** This cut has dropped its first message. */
         default void onFirstStopped(Cut cut) {}
     }
 
@@ -108,9 +100,7 @@ final class SimulatedNetwork {
         return from * MAX_SERVERS + to;
     }
 
-    /**
-     * One of a server's addresses. It listens on all of them until it is {@linkplain #move moved}.
-     */
+    /** One of a server's addresses. It listens on all of them until it is {@linkplain #move moved}. */
     static String address(int server, int place) {
         return SCHEME + server + "/" + place;
     }
@@ -143,36 +133,29 @@ final class SimulatedNetwork {
         deliver(link, null, payload.put(stamp).put(body).flip(), message, 0);
     }
 
-    /**
-     * Drops all messages on these links until the cut is healed.
-     */
+    /** Drops all messages on these links until the cut is healed. */
     void cut(Cut cut) {
         cuts.add(cut);
     }
 
-    /**
-     * Heals the links of this cut.
-     */
+    /** Heals the links of this cut. */
     void mend(Cut cut) {
         cuts.remove(cut);
     }
 
-    /**
-     * Whether this cut is still in effect.
-     */
+    /** Whether this cut is still in effect. */
     boolean isThere(Cut cut) {
         return cuts.contains(cut);
     }
 
-    /**
-     * Delays all messages on this link for the given time.
-     */
+    /** Delays all messages on this link for the given time. */
     void clog(int link, long nanos) {
         cloggedUntil[link] = Math.max(cloggedUntil[link], world.nowNanos() + nanos);
     }
 
     /**
-     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for leadership transfer requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
+     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for leadership transfer
+     * requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
      */
     void calm() {
         if (!fair) {
@@ -188,9 +171,7 @@ final class SimulatedNetwork {
         return highestDelayedTerm;
     }
 
-    /**
-     * Whether the network's faults have ended.
-     */
+    /** Whether the network's faults have ended. */
     boolean isFair() {
         return fair;
     }
@@ -200,16 +181,12 @@ final class SimulatedNetwork {
         return new End();
     }
 
-    /**
-     * Stops delivering to this server's current process.
-     */
+    /** Stops delivering to this server's current process. */
     void unplug(int server) {
         ends[server] = null;
     }
 
-    /**
-     * Falsely reports to a server that a peer is unreachable.
-     */
+    /** Falsely reports to a server that a peer is unreachable. */
     void alarm(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
@@ -217,9 +194,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /**
-     * Falsely reports to a server that a peer's process is gone.
-     */
+    /** Falsely reports to a server that a peer's process is gone. */
     void bury(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
@@ -228,7 +203,8 @@ final class SimulatedNetwork {
     }
 
     /**
-     * Simulates a machine whose server process has ended: it closes its connections and refuses new ones. Peers that can reach it notice, unless the server restarts first.
+     * Simulates a machine whose server process has ended: it closes its connections and refuses new ones. Peers that
+     * can reach it notice, unless the server restarts first.
      */
     void refuseFor(int server) {
         for (int other = 1; other < ends.length; other++) {

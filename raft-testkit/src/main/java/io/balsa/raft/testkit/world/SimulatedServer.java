@@ -39,29 +39,24 @@ final class SimulatedServer {
 
     /**
      * A failed start.
+     *
      * @param cause the storage's exception
      * @param inTrouble whether an injected disk fault explains it
      */
     record Refusal(StorageException cause, boolean inTrouble) {
 
-        /**
-         * A description for the trace.
-         */
+        /** A description for the trace. */
         String reason() {
             return cause.toString();
         }
 
-        /**
-         * Whether the cause is a corrupt log.
-         */
+        /** Whether the cause is a corrupt log. */
         boolean isOfLog() {
             return cause instanceof CorruptionException damage && damage.index() > 0;
         }
     }
 
-    /**
-     * The settings and collaborators that all servers of a cluster share.
-     */
+    /** The settings and collaborators that all servers of a cluster share. */
     record Setup(
             World world,
             SimulatedNetwork network,
@@ -136,29 +131,24 @@ final class SimulatedServer {
         return clock.nanoTime();
     }
 
-    /**
-     * The id of the store on its disk; 0 until there is one.
-     */
+    /** The id of the store on its disk; 0 until there is one. */
     long storeId() {
         return storeId;
     }
 
-    /**
-     * Whether its disk was ever wiped.
-     */
+    /** Whether its disk was ever wiped. */
     boolean wasWiped() {
         return disks > 1;
     }
 
-    /**
-     * The membership in effect on this server; empty while it is down.
-     */
+    /** The membership in effect on this server; empty while it is down. */
     Optional<Membership> membership() {
         return node().map(running -> running.status().membership());
     }
 
     /**
      * Replaces the disk with an empty one. The server must be down.
+     *
      * @param joins whether it restarts as a joining node; a server outside the initial membership always does
      * @param greeting the members from which its seeds are chosen
      */
@@ -180,9 +170,7 @@ final class SimulatedServer {
         return chance.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(chance.nextInt(voters.size()))));
     }
 
-    /**
-     * Corrupts durable data on its disk.
-     */
+    /** Corrupts durable data on its disk. */
     void rot(Draws chance) {
         setup.watcher.onDamaged(this);
         disk.rotWritten(chance);
@@ -239,17 +227,13 @@ final class SimulatedServer {
         return failed ? Optional.empty() : Optional.ofNullable(node);
     }
 
-    /**
-     * Whether it is up and considers itself leader.
-     */
+    /** Whether it is up and considers itself leader. */
     boolean leads() {
         NodeRuntime running = node;
         return running != null && !failed && running.status().isLeader();
     }
 
-    /**
-     * Its current term; 0 while it is down.
-     */
+    /** Its current term; 0 while it is down. */
     long term() {
         return node().map(running -> running.status().term()).orElse(0L);
     }
@@ -269,9 +253,7 @@ final class SimulatedServer {
         return starting;
     }
 
-    /**
-     * Whether the process is running, even if its node has failed.
-     */
+    /** Whether the process is running, even if its node has failed. */
     boolean isUp() {
         return node != null;
     }
@@ -281,9 +263,7 @@ final class SimulatedServer {
         return troubles.isPowerless();
     }
 
-    /**
-     * Whether an injected disk fault justifies a start that fails with this cause.
-     */
+    /** Whether an injected disk fault justifies a start that fails with this cause. */
     private boolean mayRefuse(Throwable cause) {
         return troubles.hasHit() || lacksRoom(cause);
     }
@@ -304,6 +284,7 @@ final class SimulatedServer {
 
     /**
      * Starts the process.
+     *
      * @return the reason if the start failed
      */
     Optional<Refusal> start() {
@@ -399,9 +380,7 @@ final class SimulatedServer {
         }
     }
 
-    /**
-     * Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks.
-     */
+    /** Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks. */
     void whileDiskSyncs() {
         NodeRuntime mine = node;
         boolean stalled = syncStallNanos > 0;
@@ -422,16 +401,12 @@ final class SimulatedServer {
         }
     }
 
-    /**
-     * Whether its disk is stalled. A stall cannot be ended early.
-     */
+    /** Whether its disk is stalled. A stall cannot be ended early. */
     boolean isStalled() {
         return setup.world.nowNanos() < stalledUntilNanos;
     }
 
-    /**
-     * Whether one of its threads is blocked on the disk.
-     */
+    /** Whether one of its threads is blocked on the disk. */
     boolean isSyncing() {
         return syncing;
     }
@@ -461,9 +436,7 @@ final class SimulatedServer {
         frozenUntilNanos = Math.max(frozenUntilNanos, setup.world.nowNanos() + nanos);
     }
 
-    /**
-     * Stalls the next disk access for the given time, or the next sync, during which other events run.
-     */
+    /** Stalls the next disk access for the given time, or the next sync, during which other events run. */
     void stall(long nanos) {
         if (draws.nextBoolean()) {
             stallNanos = nanos;
@@ -502,9 +475,7 @@ final class SimulatedServer {
 
     private final class OwnHost implements WorldScheduler.Host {
 
-        /**
-         * Draws the length of a duty cycle. Agents that use the disk take longer.
-         */
+        /** Draws the length of a duty cycle. Agents that use the disk take longer. */
         @Override
         public long cycleNanos(Agent agent) {
             return switch (agent.name()) {

@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Tracks which servers are <i>intact</i>: their disks still hold everything that they acknowledged. The cluster must make progress while a quorum is intact, so fault injectors check here before they destroy data.
+ * Tracks which servers are <i>intact</i>: their disks still hold everything that they acknowledged. The cluster must
+ * make progress while a quorum is intact, so fault injectors check here before they destroy data.
  */
 final class Soundness {
 
@@ -29,46 +30,34 @@ final class Soundness {
 
     // --- disk events ---
 
-    /**
-     * Records that a server's disk lost durable data.
-     */
+    /** Records that a server's disk lost durable data. */
     void spoil(SimulatedServer server) {
         damaged.set(server.number());
         lostData.set(server.number());
     }
 
-    /**
-     * Records that a server reported its loss and will not start again.
-     */
+    /** Records that a server reported its loss and will not start again. */
     void ruin(SimulatedServer server) {
         ruined.set(server.number());
     }
 
-    /**
-     * Records that a server has recovered its storage and knows what is left.
-     */
+    /** Records that a server has recovered its storage and knows what is left. */
     void started(SimulatedServer server) {
         damaged.clear(server.number());
     }
 
-    /**
-     * Records that a server has a new disk.
-     */
+    /** Records that a server has a new disk. */
     void renew(SimulatedServer server) {
         damaged.clear(server.number());
         ruined.clear(server.number());
     }
 
-    /**
-     * Whether a server lost data and has not restarted since.
-     */
+    /** Whether a server lost data and has not restarted since. */
     boolean isDamaged(SimulatedServer server) {
         return damaged.get(server.number());
     }
 
-    /**
-     * Whether a server lost durable data that has not been repaired.
-     */
+    /** Whether a server lost durable data that has not been repaired. */
     boolean isSpoilt(SimulatedServer server) {
         return isDamaged(server) || mending.test(server.id());
     }
@@ -84,18 +73,14 @@ final class Soundness {
 
     // --- queries ---
 
-    /**
-     * Whether this server is intact and its vote counts in this membership.
-     */
+    /** Whether this server is intact and its vote counts in this membership. */
     boolean isSound(SimulatedServer server, Membership membership) {
         long known = membership.storeOf(server.id());
         boolean sameStore = known == 0 || server.storeId() == 0 || known == server.storeId();
         return !isSpoilt(server) && sameStore && !(server.storeId() == 0 && server.wasWiped());
     }
 
-    /**
-     * Whether the intact servers that match the predicate form a quorum of this membership.
-     */
+    /** Whether the intact servers that match the predicate form a quorum of this membership. */
     boolean isQuorum(Membership membership, Predicate<SimulatedServer> counted) {
         Predicate<NodeId> votes = id -> {
             SimulatedServer server = servers.get((int) id.value() - 1);
@@ -113,9 +98,7 @@ final class Soundness {
         return count > voters.size() / 2;
     }
 
-    /**
-     * Whether they form a quorum of every membership that may still take effect.
-     */
+    /** Whether they form a quorum of every membership that may still take effect. */
     boolean isQuorumOfAll(Predicate<SimulatedServer> counted) {
         for (Membership membership : roster.possible()) {
             if (!isQuorum(membership, counted)) {
@@ -125,15 +108,14 @@ final class Soundness {
         return true;
     }
 
-    /**
-     * Whether the cluster can make progress without this server's data.
-     */
+    /** Whether the cluster can make progress without this server's data. */
     boolean canLose(SimulatedServer server) {
         return isSpoilt(server) || isQuorumOfAll(other -> !other.equals(server));
     }
 
     /**
-     * Whether a server may restart with an empty disk. The cluster must make progress without it and detect the new store, and too few other servers may be empty to bootstrap the cluster again.
+     * Whether a server may restart with an empty disk. The cluster must make progress without it and detect the new
+     * store, and too few other servers may be empty to bootstrap the cluster again.
      */
     boolean canBeWiped(SimulatedServer server) {
         int blank = 0;
@@ -146,9 +128,7 @@ final class Soundness {
                 && isQuorumOfAll(other -> !other.equals(server));
     }
 
-    /**
-     * A server whose store id is unknown would count as a voter at once, and could vote twice in a term.
-     */
+    /** A server whose store id is unknown would count as a voter at once, and could vote twice in a term. */
     private boolean isUnknownToAny(SimulatedServer server) {
         for (Membership membership : roster.possible()) {
             if (membership.isVoter(server.id()) && membership.storeOf(server.id()) == 0) {
@@ -158,16 +138,12 @@ final class Soundness {
         return !roster.isKnownToAll(server.id());
     }
 
-    /**
-     * Whether the cluster could make progress with this membership.
-     */
+    /** Whether the cluster could make progress with this membership. */
     boolean canBecome(Membership target) {
         return isQuorum(target, server -> true);
     }
 
-    /**
-     * Whether no more voters may go down in a run that requires continuous progress.
-     */
+    /** Whether no more voters may go down in a run that requires continuous progress. */
     boolean isEnoughDown() {
         for (Membership membership : roster.possible()) {
             long down = servers.stream()

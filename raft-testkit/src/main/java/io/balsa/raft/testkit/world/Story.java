@@ -3,50 +3,32 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.message.Message;
 import java.util.Locale;
 
-/**
- * Receives the human-readable trace of a run.
- */
+/** Receives the human-readable trace of a run. */
 @FunctionalInterface
 public interface Story {
 
-    /**
-     * Records an event of a server or another actor.
-     */
+    /** Records an event of a server or another actor. */
     void tell(long nanos, String who, String what);
 
-    /**
-     * Formats an event as a line of text.
-     */
+    /** Formats an event as a line of text. */
     static String line(long nanos, String who, String what) {
         return String.format(Locale.ROOT, "%12.6f  %-10s %s", nanos / 1e9, who, what);
     }
 
-    /**
-     * The kinds of message events.
-     */
+    /** The kinds of message events. */
     enum Passage {
-        /**
-         * A server sends the message.
-         */
+        /** A server sends the message. */
         SENT,
-        /**
-         * A server receives it.
-         */
+        /** A server receives it. */
         DELIVERED,
-        /**
-         * The network drops it at random.
-         */
+        /** The network drops it at random. */
         LOST,
         /** The network will deliver it twice. */
         REPEATED,
-        /**
-         * A cut link drops it.
-         */
+        /** A cut link drops it. */
         STOPPED
     }
 
-    /**
-     * Records a message event. These are numerous, so most traces ignore them.
-     */
+    /** Records a message event. These are numerous, so most traces ignore them. */
     default void tell(long nanos, Passage passage, Message message) {}
 }

@@ -9,9 +9,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StoredState;
 
-/**
- * Describes the actions of nodes in the trace. Used only when a trace is recorded.
- */
+/** Describes the actions of nodes in the trace. Used only when a trace is recorded. */
 final class Telling {
 
     private final World world;
@@ -65,9 +63,7 @@ final class Telling {
         }
     }
 
-    /**
-     * Formats the parts of a membership that affect quorums.
-     */
+    /** Formats the parts of a membership that affect quorums. */
     static String words(Membership membership) {
         return membership.voters()
                 + (membership.isJoint() ? " instead of " + membership.outgoingVoters() : "")

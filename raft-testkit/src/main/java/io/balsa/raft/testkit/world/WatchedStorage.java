@@ -13,9 +13,7 @@ import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.nio.ByteBuffer;
 
-/**
- * A storage wrapper that reports the state found on opening, and every later write.
- */
+/** A storage wrapper that reports the state found on opening, and every later write. */
 final class WatchedStorage extends ForwardingStorage {
 
     private final FileStorage storage;

@@ -11,9 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * The membership that an operator wants, and the change that produces it.
- */
+/** The membership that an operator wants, and the change that produces it. */
 final class Wish {
 
     private final SortedMap<NodeId, Member> members = new TreeMap<>();
@@ -21,9 +19,7 @@ final class Wish {
     private final SortedSet<NodeId> learners = new TreeSet<>();
     private MembershipChange change = MembershipChange.begin();
 
-    /**
-     * Starts from the current membership, with no change.
-     */
+    /** Starts from the current membership, with no change. */
     Wish(Membership from) {
         members.putAll(from.members());
         voters.addAll(from.voters());
@@ -69,9 +65,7 @@ final class Wish {
         return this;
     }
 
-    /**
-     * Adds the parts of an earlier change that are not yet in effect.
-     */
+    /** Adds the parts of an earlier change that are not yet in effect. */
     Wish finish(MembershipChange earlier) {
         for (MembershipChange.Step step : earlier.steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -111,18 +105,14 @@ final class Wish {
         return change;
     }
 
-    /**
-     * The target membership; empty if it would have no voters.
-     */
+    /** The target membership; empty if it would have no voters. */
     Optional<Membership> target() {
         return voters.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Membership(members, voters, new TreeSet<>(), learners));
     }
 
-    /**
-     * Whether the result matches the target, ignoring store ids that were recorded meanwhile.
-     */
+    /** Whether the result matches the target, ignoring store ids that were recorded meanwhile. */
     static boolean isFulfilledBy(Membership wanted, Membership got) {
         boolean same =
                 wanted.voters().equals(got.voters()) && wanted.learners().equals(got.learners()) && !got.isJoint();

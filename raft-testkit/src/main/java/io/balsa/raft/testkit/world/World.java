@@ -6,14 +6,10 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
 
-/**
- * The virtual clock and the queue of scheduled events.
- */
+/** The virtual clock and the queue of scheduled events. */
 public final class World {
 
-    /**
-     * A scheduled action that can be cancelled.
-     */
+    /** A scheduled action that can be cancelled. */
     public static final class Event implements Comparable<Event> {
 
         private final long timeNanos;
@@ -33,16 +29,12 @@ public final class World {
             return timeNanos;
         }
 
-        /**
-         * Cancels the event; has no effect if it has already run.
-         */
+        /** Cancels the event; has no effect if it has already run. */
         public void cancel() {
             cancelled = true;
         }
 
-        /**
-         * Orders by time. Ties are broken by a seeded random draw, so that no code can rely on their order.
-         */
+        /** Orders by time. Ties are broken by a seeded random draw, so that no code can rely on their order. */
         @Override
         public int compareTo(Event other) {
             int byTime = Long.compare(timeNanos, other.timeNanos);
@@ -75,6 +67,7 @@ public final class World {
 
     /**
      * Creates a world at time zero with no events.
+     *
      * @param story receives the trace, if one is wanted
      */
     public World(Draws ties, Optional<Story> story) {
@@ -82,32 +75,24 @@ public final class World {
         this.story = story;
     }
 
-    /**
-     * The virtual time, in nanoseconds since the start of the run.
-     */
+    /** The virtual time, in nanoseconds since the start of the run. */
     public long nowNanos() {
         return nowNanos;
     }
 
-    /**
-     * The number of events executed so far.
-     */
+    /** The number of events executed so far. */
     public long happened() {
         return happened;
     }
 
-    /**
-     * Schedules an action after a delay.
-     */
+    /** Schedules an action after a delay. */
     public Event in(long delayNanos, Runnable action) {
         Event event = new Event(nowNanos + Math.max(0, delayNanos), ties.nextLong(), ++numbered, action);
         (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }
 
-    /**
-     * Whether an event is due by this time.
-     */
+    /** Whether an event is due by this time. */
     boolean isDueBy(long nanos) {
         Event next = earlierQueue().peek();
         return next != null && next.timeNanos <= nanos;
@@ -125,9 +110,7 @@ public final class World {
         }
     }
 
-    /**
-     * Runs the next event; returns false if none is left.
-     */
+    /** Runs the next event; returns false if none is left. */
     public boolean step() {
         Event event = earlierQueue().poll();
         if (event == null) {
@@ -140,40 +123,30 @@ public final class World {
         return true;
     }
 
-    /**
-     * Mixes a value into the hash of the run.
-     */
+    /** Mixes a value into the hash of the run. */
     public void note(long fact) {
         hash = (hash ^ fact) * 0x100000001B3L;
         hash ^= hash >>> 29;
     }
 
-    /**
-     * A hash that is equal for two runs with the same events.
-     */
+    /** A hash that is equal for two runs with the same events. */
     public long hash() {
         return hash;
     }
 
-    /**
-     * Whether a trace is being recorded.
-     */
+    /** Whether a trace is being recorded. */
     public boolean isTold() {
         return story.isPresent();
     }
 
-    /**
-     * Adds an event to the trace, if there is one.
-     */
+    /** Adds an event to the trace, if there is one. */
     public void tell(Object who, Supplier<String> what) {
         if (story.isPresent()) {
             story.get().tell(nowNanos, who.toString(), what.get());
         }
     }
 
-    /**
-     * Adds a message event to the trace, if there is one.
-     */
+    /** Adds a message event to the trace, if there is one. */
     public void tell(Story.Passage passage, Message message) {
         if (story.isPresent()) {
             story.get().tell(nowNanos, passage, message);

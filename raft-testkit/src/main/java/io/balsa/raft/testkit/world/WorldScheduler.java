@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the agents of one process in virtual time. The length of a duty cycle is drawn when the agent is woken, and its work takes effect at the end of the cycle. The other agents therefore keep running while the log agent syncs.
+ * Runs the agents of one process in virtual time. The length of a duty cycle is drawn when the agent is woken, and its
+ * work takes effect at the end of the cycle. The other agents therefore keep running while the log agent syncs.
  */
 final class WorldScheduler implements AgentScheduler {
 
@@ -44,9 +45,7 @@ final class WorldScheduler implements AgentScheduler {
         this.host = host;
     }
 
-    /**
-     * Stops all agents, because the process has ended.
-     */
+    /** Stops all agents, because the process has ended. */
     void kill() {
         dead = true;
         agents.forEach(Running::callOff);
@@ -117,9 +116,7 @@ final class WorldScheduler implements AgentScheduler {
             }
         }
 
-        /**
-         * An alarm that fires early is simply set again, so a deadline that keeps moving later costs nothing.
-         */
+        /** An alarm that fires early is simply set again, so a deadline that keeps moving later costs nothing. */
         private void setAlarm() {
             long nanos = agent.nanosToDeadline();
             if (nanos == Long.MAX_VALUE) {

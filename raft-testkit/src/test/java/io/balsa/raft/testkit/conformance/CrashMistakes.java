@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Mistakes that only a crash, or a disk that fails, brings to light. */
+/** Storage bugs that only a crash or a failing disk reveals. */
 final class CrashMistakes {
 
     static final List<Mistake> ALL = List.of(
@@ -277,7 +277,7 @@ final class CrashMistakes {
         }
     }
 
-    /** Writes a file in its place whenever it opens the store. */
+    /** Rewrites a file in place whenever it opens the store. */
     private static Wrapped rewriting(Disk disk) {
         return new Wrapped(fileStorage(disk)) {
             @Override

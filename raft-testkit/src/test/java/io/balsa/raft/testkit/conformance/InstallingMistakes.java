@@ -13,7 +13,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 
-/** Mistakes about snapshots in place of the log. */
+/** Storage bugs in installing snapshots. */
 final class InstallingMistakes {
 
     static final List<Mistake> ALL = List.of(

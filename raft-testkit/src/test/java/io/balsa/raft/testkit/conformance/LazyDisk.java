@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** A disk that makes nothing durable while it is lazy. */
+/** A disk that ignores syncs while it is lazy. */
 final class LazyDisk implements Disk {
 
     private final Disk disk;

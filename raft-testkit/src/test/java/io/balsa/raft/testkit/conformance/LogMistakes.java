@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Mistakes about what is appended, and what is dropped for it. */
+/** Storage bugs in appending and truncating. */
 final class LogMistakes {
 
     private static final int LONGEST = 1 << 20;
@@ -149,7 +149,7 @@ final class LogMistakes {
 
     private LogMistakes() {}
 
-    /** Tells every membership that was ever appended. */
+    /** Reports every membership that was ever appended. */
     private static Wrapped allMemberships(Storage sound, Mistake.Memo memo) {
         return new Wrapped(sound) {
             @Override
@@ -173,12 +173,12 @@ final class LogMistakes {
         return EntryRun.of(run.firstIndex(), term, kind, payloads);
     }
 
-    /** Notes the entries that this run drops and does not replace. */
+    /** Records the entries that this run truncates without replacing. */
     static void noteDropped(Wrapped storage, Mistake.Memo memo, EntryRun run) {
         memo.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
     }
 
-    /** Brings them back, behind the end of the log, and makes that durable. */
+    /** Appends those entries to the log again, and syncs. */
     static boolean appendDropped(Wrapped storage, Mistake.Memo memo, StoredState state) {
         boolean any = false;
         for (EntryRun run : memo.dropped) {

@@ -16,14 +16,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage that breaks a promise.
+ * A storage with a deliberate bug.
  *
- * @param promise the name of the promise
- * @param storage has the mistake
+ * @param promise the name of the rule that it breaks
+ * @param storage the faulty storage
  */
 record Mistake(String promise, StorageUnderTest storage) {
 
-    /** What a mistaken storage has noted elsewhere, and knows after a restart. */
+    /** State that a faulty storage keeps outside the store, across restarts. */
     static final class Memo {
         final List<LogEntry> memberships = new ArrayList<>();
         final List<EntryRun> dropped = new ArrayList<>();
@@ -44,13 +44,13 @@ record Mistake(String promise, StorageUnderTest storage) {
         boolean crashed;
     }
 
-    /** Makes a mistake around a storage that makes none. */
+    /** Wraps a correct storage in a faulty one. */
     @FunctionalInterface
     interface InMemory {
         Storage around(Storage sound, Memo memo);
     }
 
-    /** The same for one that is on this disk. */
+    /** Wraps a correct storage on this disk in a faulty one. */
     @FunctionalInterface
     interface OnDisk {
         Storage on(Disk disk);
@@ -73,10 +73,10 @@ record Mistake(String promise, StorageUnderTest storage) {
         return promise;
     }
 
-    /** A storage in memory, as it is or with a mistake around it. */
+    /** An in-memory storage, optionally with a bug. */
     record MemoryUnderTest(InMemory mistake) implements StorageUnderTest {
 
-        /** Without a mistake. */
+        /** The correct storage. */
         static final MemoryUnderTest SOUND = new MemoryUnderTest((sound, memo) -> sound);
 
         @Override

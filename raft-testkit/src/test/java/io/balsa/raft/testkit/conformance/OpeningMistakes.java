@@ -11,7 +11,7 @@ import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
 
-/** Mistakes about whose store it is, and about term and vote. */
+/** Storage bugs in the store's identity, and in the term and vote. */
 final class OpeningMistakes {
 
     static final List<Mistake> ALL = List.of(

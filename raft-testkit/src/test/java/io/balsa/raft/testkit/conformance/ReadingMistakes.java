@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Mistakes about what is read. */
+/** Storage bugs in reading. */
 final class ReadingMistakes {
 
     static final List<Mistake> ALL = List.of(
@@ -67,7 +67,7 @@ final class ReadingMistakes {
 
     private ReadingMistakes() {}
 
-    /** Puts runs together from entries that it reads one by one, and while another thread is reading, appends get between. */
+    /** Assembles runs from single-entry reads, so that concurrent appends can interleave with them. */
     private static final class EntryByEntry extends Wrapped {
 
         private final AtomicLong appends = new AtomicLong();

@@ -10,7 +10,7 @@ import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
 
-/** What a store holds, told with one thing changed. */
+/** Copies of a stored state with one component changed. */
 final class Retold {
 
     private Retold() {}

@@ -12,7 +12,7 @@ import io.balsa.raft.storage.StorageFullException;
 import java.util.List;
 import java.util.Optional;
 
-/** Mistakes about upkeep, and on a full disk. */
+/** Storage bugs in maintenance and on a full disk. */
 final class RoomMistakes {
 
     static final List<Mistake> ALL = List.of(
@@ -42,7 +42,8 @@ final class RoomMistakes {
                 @Override
                 public void append(EntryRun run) {
                     if (run.firstIndex() == 1 && run.lastPosition().term() > 1) {
-                        super.append(Values.run(1, run.term(), "no room yet")); // drops before it knows
+                        super.append(Values.run(
+                                1, run.term(), "no room yet")); // truncates before it knows that there is space
                     }
                     super.append(run);
                 }
@@ -53,7 +54,7 @@ final class RoomMistakes {
                     try {
                         super.installSnapshot(snapshot);
                     } catch (StorageFullException e) {
-                        // and the log goes on as if it stood for it
+                        // and the log continues as if the snapshot covered it
                     }
                 }
             }),

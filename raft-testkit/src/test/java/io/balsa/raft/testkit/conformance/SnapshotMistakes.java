@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Mistakes about snapshots, taken and received. */
+/** Storage bugs in taking and receiving snapshots. */
 final class SnapshotMistakes {
 
     static final List<Mistake> ALL = List.of(
@@ -231,7 +231,7 @@ final class SnapshotMistakes {
         };
     }
 
-    /** The mistake is in the sinks of snapshots that are taken. */
+    /** Injects a bug into the sinks of local snapshots. */
     static Wrapped withSink(Storage sound, UnaryOperator<SnapshotSink> mistake) {
         return new Wrapped(sound) {
             @Override
@@ -241,7 +241,7 @@ final class SnapshotMistakes {
         };
     }
 
-    /** The mistake is in the sinks of snapshots that are received. */
+    /** Injects a bug into the sinks of received snapshots. */
     static Wrapped withTransfer(Storage sound, UnaryOperator<SnapshotSink> mistake) {
         return new Wrapped(sound) {
             @Override

@@ -100,7 +100,7 @@ public class Wrapped implements Storage {
         return inner.read(from, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 
-    /** The same for a sink. */
+    /** Forwards to another sink. */
     static class WrappedSink implements SnapshotSink {
 
         final SnapshotSink inner;
@@ -130,7 +130,7 @@ public class Wrapped implements Storage {
         }
     }
 
-    /** The same for a source. */
+    /** Forwards to another source. */
     static class WrappedSource implements SnapshotSource {
 
         final SnapshotSource inner;

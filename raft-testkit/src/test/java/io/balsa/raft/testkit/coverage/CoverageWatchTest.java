@@ -85,7 +85,7 @@ class CoverageWatchTest {
         cluster.want(2, LEADER, 2)
                 .becomes()
                 .note(new Notice.Appended(1, 3, 2, 1))
-                .unsynced(); // 1 goes on
+                .unsynced(); // server 1 keeps leading
         cluster.watch.onCrash(N2);
         cluster.want(3, LEADER, 3)
                 .becomes()

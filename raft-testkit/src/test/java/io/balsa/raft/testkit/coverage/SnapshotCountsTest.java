@@ -42,7 +42,7 @@ class SnapshotCountsTest {
         return new InstallSnapshot(term, from, N3, of, offset, SnapshotBytes.of(ByteBuffer.allocate(length)));
     }
 
-    /** Server 1 leads term 1 and has committed so many entries. */
+    /** Server 1 leads term 1 and has committed up to this index. */
     private void committed(long index) {
         cluster.want(1, LEADER, 1)
                 .becomes()
@@ -75,7 +75,7 @@ class SnapshotCountsTest {
         assertThat(count(Counter.SNAPSHOTS_SENT)).isZero();
 
         cluster.watch.onSent(piece(1, N1, snapshot, 10, 10));
-        cluster.watch.onSent(piece(1, N1, snapshot, 10, 10)); // again, as no answer came
+        cluster.watch.onSent(piece(1, N1, snapshot, 10, 10)); // resent, as no reply came
         assertThat(count(Counter.SNAPSHOTS_SENT)).isEqualTo(1);
         assertThat(count(Counter.SNAPSHOTS_RESUMED)).isZero();
     }

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Servers 1 to 5, of which a watch is told what a test says, and now and then a real core. */
+/** Scripts the events of servers 1 to 5 for a coverage watch, optionally with a real core. */
 final class WatchedCluster {
 
     static final long TIMEOUT = 1_000_000_000L;
@@ -45,13 +45,13 @@ final class WatchedCluster {
         }
     }
 
-    /** A server starts and finds this. */
+    /** Starts a server with this stored state. */
     void starts(long id, HardState state, EntryRun... found) {
         LogPosition last = found.length == 0 ? LogPosition.ZERO : found[found.length - 1].lastPosition();
         starts(id, state, LogPosition.ZERO, last, Optional.empty(), found);
     }
 
-    /** A server starts and finds a snapshot, and this after it. */
+    /** Starts a server with a snapshot and these entries after it. */
     void startsAfter(long id, SnapshotInfo snapshot, HardState state, EntryRun... found) {
         LogPosition last = found.length == 0 ? snapshot.last() : found[found.length - 1].lastPosition();
         starts(id, state, snapshot.last(), last, Optional.of(snapshot), found);
@@ -83,7 +83,7 @@ final class WatchedCluster {
                 LongStream.rangeClosed(from, to).mapToObj(index -> new byte[4]).toList());
     }
 
-    /** A Ready of a server, with this in it and nothing else. */
+    /** Builds a server's Ready, which is empty except for what the test adds. */
     final class Want {
 
         private final NodeId id;
@@ -169,7 +169,7 @@ final class WatchedCluster {
         return new Want(id, role, term);
     }
 
-    /** A real core in this term, with so many entries of it; the watch sees what it is told and what it wants. */
+    /** A real core in this term, with this many entries of that term. The watch sees its inputs and Readies. */
     RaftCore core(long id, long term, long entries) {
         LogPosition last = entries == 0 ? LogPosition.ZERO : new LogPosition(entries, term);
         List<LogPosition> starts = entries == 0 ? List.of() : List.of(new LogPosition(1, term));

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Clients of registers that are linearizable: each operation takes effect at one instant between its invocation and its
- * return, or, if its outcome stays unknown, at one after its invocation, or never.
+ * Generates linearizable register histories. Each operation takes effect at one instant between its invocation and its
+ * return. One with an unknown outcome takes effect after its invocation, or never.
  */
 final class AtomicRegisters {
 
@@ -27,10 +27,10 @@ final class AtomicRegisters {
     private long written;
 
     /**
-     * What the clients are like.
+     * The parameters of a history.
      *
-     * @param values how many different ones are written; none is written twice if that is 0
-     * @param lost the probability that nobody learns what became of an operation
+     * @param values the number of distinct values; 0 makes every value unique
+     * @param lost the probability that an operation's outcome is unknown
      */
     record Shape(int clients, int keys, int values, double lost) {}
 
@@ -53,7 +53,7 @@ final class AtomicRegisters {
         }
     }
 
-    /** So many operations that have returned or are lost, and those still under way, of which nobody learns more. */
+    /** Runs until this many operations have returned or are lost. Those still pending get unknown outcomes. */
     List<Operation<Input, Output>> run(int operations) {
         while (history.size() < operations) {
             now++;

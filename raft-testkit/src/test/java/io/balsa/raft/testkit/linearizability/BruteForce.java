@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The definition of linearizability, taken at its word: tries all orders of all operations that may have had an effect. */
+/**
+ * Applies the definition of linearizability directly: tries every order of the operations that may have taken effect.
+ */
 final class BruteForce {
 
     private BruteForce() {}
@@ -42,7 +44,7 @@ final class BruteForce {
         return false;
     }
 
-    /** Whether an order keeps to real time, and one copy that does the operations in it gives their answers. */
+    /** Whether an order agrees with real time, and running it sequentially yields the recorded responses. */
     static boolean isWitness(List<Operation<Input, Output>> order) {
         Store store = new Store();
         for (int i = 0; i < order.size(); i++) {

@@ -12,7 +12,7 @@ class GuessTest {
     private static final int WRITES = 16;
     private static final long LIMIT = 20_000;
 
-    /** All writes are under way at the same time, and the first of them are answered last; reads see them one by one. */
+    /** All writes are concurrent, and the first ones return last. Reads see them one by one. */
     private static History<RegisterModel.Input, RegisterModel.Output> history(boolean guessed) {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long[] puts = new long[WRITES];
@@ -96,7 +96,7 @@ class GuessTest {
                 .isInstanceOf(Verdict.NotLinearizable.class);
     }
 
-    /** Of two writes, the one is guessed to be the last, and this is read in the end. */
+    /** Two writes, one of which is hinted to be the last, and a final read of this value. */
     private static History<RegisterModel.Input, RegisterModel.Output> guessedWrongly(String read) {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long first = history.invoke("a", new RegisterModel.Put("k", "1"), 0);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes histories of registers, from drawings and from operations that somebody has thought up. */
+/** Builds register histories from diagrams and from hand-written operations. */
 final class Histories {
 
     private static final Pattern INTERVAL = Pattern.compile("\\|-*(?<what>[^|?-]+?)-*(?<end>[|?])");
@@ -26,8 +26,9 @@ final class Histories {
 
     /**
      * A line for each client, a column for each instant: {@code |-put 1-|}, {@code |-get none-|}, {@code |-del-|},
-     * {@code |-cas 1 2 ok-|}, {@code |-cas 1 2 no-|}. What ends in {@code ?} has an unknown outcome. Where one begins and
-     * another ends in the same column, they overlap. The register is {@code x}, if no {@code @y} says another.
+     * {@code |-cas 1 2 ok-|}, {@code |-cas 1 2 no-|}. An operation that ends in {@code ?} has an unknown outcome. Where
+     * one begins and another ends in the same column, they overlap. The register is {@code x}, unless {@code @y} names
+     * another.
      */
     static History<Input, Output> draw(String drawing) {
         List<Operation<Input, Output>> operations = new ArrayList<>();

@@ -225,7 +225,7 @@ class LinearizabilityCheckerTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Counts; what is asked is what to add, and it is answered with the sum. */
+    /** A counter: the input is the amount to add, and the output is the new sum. */
     private static final class Counter implements Model<Integer, Integer, Integer> {
 
         @Override

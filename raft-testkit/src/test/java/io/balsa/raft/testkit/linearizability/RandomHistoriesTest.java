@@ -115,7 +115,7 @@ class RandomHistoriesTest {
         }
     }
 
-    /** Lets a read return a value that was put before another that was put before the read. No value is put twice. */
+    /** Makes a read return a value that was overwritten before the read began. Values are unique. */
     private static void makeStale(List<Operation<Input, Output>> operations, Draws draws) {
         int at = operations.size() / 2 + draws.nextInt(operations.size() / 4);
         while (!(operations.get(at).input() instanceof Get)

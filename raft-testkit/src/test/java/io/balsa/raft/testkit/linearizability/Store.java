@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** All registers in one map, written apart from {@link RegisterModel} so that the two can be compared. */
+/** All registers in one map, written independently of {@link RegisterModel} so that the two can be compared. */
 final class Store {
 
     private final Map<String, String> registers = new TreeMap<>();

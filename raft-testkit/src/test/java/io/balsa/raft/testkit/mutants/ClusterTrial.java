@@ -6,15 +6,14 @@ import io.balsa.raft.testkit.world.HostRun;
 import java.util.function.LongFunction;
 
 /**
- * One seed of the simulation, tried with the classes that this class was loaded with. The only place that knows how a
- * simulation is begun. A negative number stands for that seed of the multi-group hosts.
+ * Runs one seed with the classes of this class's loader. This is the only place that starts a simulation for a mutant.
+ * A negative number stands for that seed of the multi-group hosts.
  */
 public final class ClusterTrial implements LongFunction<String> {
 
-    /** Trials of the present loader's classes. */
     public ClusterTrial() {}
 
-    /** Empty if the run of this seed is green; else the invariant that is violated, a tab, and how. */
+    /** Returns an empty string if the seed passes; otherwise the violated invariant, a tab, and the message. */
     @Override
     public String apply(long seed) {
         try {
@@ -27,7 +26,10 @@ public final class ClusterTrial implements LongFunction<String> {
         }
     }
 
-    /** Whatever escapes, and is no violation of another invariant, violates A1: no exception escapes, no assertion fails. */
+    /**
+     * Any escaped failure that is not another invariant's violation counts as A1: no exception escapes, no assertion
+     * fails.
+     */
     private static String verdict(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof Violation violation) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * Loads the project's classes anew, those of a folder first, so that they and the ones that the project is tested with never
- * meet. All others come from the parent.
+ * Loads the project's classes again, preferring those in a folder, so that they stay apart from the classes of the test
+ * itself. All other classes come from the parent.
  */
 public final class FolderFirstLoader extends URLClassLoader {
 
@@ -39,8 +39,8 @@ public final class FolderFirstLoader extends URLClassLoader {
         return urls.toArray(new URL[0]);
     }
 
-    /** What is to be tried with these classes: see {@link ClusterTrial}. */
-    @SuppressWarnings("unchecked") // a LongFunction is one for both loaders, because the JDK has it
+    /** Creates a {@link ClusterTrial} with these classes. */
+    @SuppressWarnings("unchecked") // both loaders share LongFunction, because it is a JDK class
     public LongFunction<String> trial(Class<? extends LongFunction<String>> kind) {
         try {
             return (LongFunction<String>)

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What kills each mutant, as far as is known: a file that is read by every build and written by a full search. */
+/** The recorded seed that kills each mutant. Every build reads the file, and a full search writes it. */
 final class Killers {
 
     /**
-     * How a mutant fared.
+     * The result for one mutant.
      *
-     * @param seed that kills it, empty if none is known
-     * @param invariant which that seed violates
+     * @param seed the seed that kills it; empty if none is known
+     * @param invariant the invariant that this seed violates
      */
     record Killer(Optional<Long> seed, String invariant) {
 
@@ -32,7 +32,7 @@ final class Killers {
         this.file = file;
     }
 
-    /** What the file says; nothing if there is none. */
+    /** Reads the file; a missing file gives an empty result. */
     static Killers read(Path file) throws IOException {
         Killers read = new Killers(file);
         List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of(HEADER);
@@ -44,7 +44,7 @@ final class Killers {
         return read;
     }
 
-    /** The names of all mutants that the file knows, dead or alive. */
+    /** The names of all mutants in the file, killed or not. */
     List<String> names() {
         return List.copyOf(killers.keySet());
     }

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A planted bug. Its file begins with lines that say what it is:
+ * A deliberate bug. Its file begins with a header:
  *
  * <pre>
  *   # bug: what is wrong

@@ -18,7 +18,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Plants bugs in copies of the sources, and compiles what they touch against the classes of the project. */
+/** Applies mutants to copies of the sources, and compiles the changed files against the project's classes. */
 final class MutantBuild {
 
     private final Sources project;
@@ -35,7 +35,7 @@ final class MutantBuild {
     }
 
     /**
-     * The folder with the classes that take the place of the healthy ones.
+     * The folder with the classes that replace the original ones.
      *
      * @throws IllegalStateException if the patch does not apply, or the outcome does not compile
      */

@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Where everything is, and several searches at once. */
+/** Locates the mutants and runs several searches in parallel. */
 final class MutantFarm {
 
     /** The project's root; tests run in the folder of their module. */
@@ -30,11 +30,11 @@ final class MutantFarm {
     static final Path TARGET = Path.of("target", "mutants");
     static final Path DOCUMENT = PATCHES.resolve("README.md");
 
-    /** As many as there are processors, unless said otherwise. */
+    /** Defaults to the number of processors. */
     static final int THREADS =
             Integer.getInteger("mutants.threads", Runtime.getRuntime().availableProcessors());
 
-    /** Whether the assertions of the healthy code are on. Without them one sees what the oracles notice alone. */
+    /** Whether assertions are enabled. Disabling them shows what the oracles catch alone. */
     static final boolean ASSERTIONS = Boolean.parseBoolean(System.getProperty("mutants.assertions", "true"));
 
     /** The bound of a search: a mutant that passes this many seeds has survived. */
@@ -42,7 +42,7 @@ final class MutantFarm {
 
     private MutantFarm() {}
 
-    /** Classes that are none: what is loaded with them is the healthy project. */
+    /** An empty class folder, which gives the unmodified project. */
     static Path noClasses() throws IOException {
         return Files.createDirectories(TARGET.resolve("none"));
     }
@@ -84,7 +84,10 @@ final class MutantFarm {
         return survivors.stream().flatMap(Optional::stream).toList();
     }
 
-    /** Does this to each item, several at a time, each with a search that nobody else uses; results in order. */
+    /**
+     * Applies the function to the items in parallel, each with exclusive use of a search, and returns the results in
+     * order.
+     */
     static <T, R> List<R> forEach(List<T> items, BiFunction<Search, T, R> work) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         List<Search> searches = new ArrayList<>();

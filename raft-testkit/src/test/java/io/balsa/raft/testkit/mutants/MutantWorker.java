@@ -8,9 +8,8 @@ import java.nio.file.Path;
 import java.util.function.LongFunction;
 
 /**
- * A process of its own that tries seeds, so that a mutant that spins or eats all memory can be ended. Each line that it
- * reads is a folder of classes, how to load them and the seeds to try; for each seed it writes a line, up to the first one that is
- * not green.
+ * Runs seeds in a separate process, so that a mutant that spins or exhausts memory can be killed. Each input line names
+ * a class folder, how to load it, and the seeds. It writes one line per seed, up to the first that fails.
  */
 final class MutantWorker {
 
@@ -18,12 +17,12 @@ final class MutantWorker {
 
     /** Works until its input ends. */
     public static void main(String[] arguments) throws Exception {
-        // Whoever asked is gone: nobody else would end a mutant that spins.
+        // Exit with the parent, since nothing else would stop a mutant that spins.
         ProcessHandle.current().parent().ifPresent(asking -> {
             var unused = asking.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
         PrintStream out = System.out;
-        System.setOut(System.err); // nothing else may get into the answers
+        System.setOut(System.err); // keeps other output out of the replies
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             String[] request = line.split("\t", -1);

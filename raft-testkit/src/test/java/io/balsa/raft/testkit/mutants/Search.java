@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 final class Search implements Closeable {
 
     /**
-     * A mutant was noticed.
+     * A detected mutant.
      *
-     * @param seed by the run of which
-     * @param invariant which was violated; {@link #HUNG} if the run did not end
+     * @param seed the seed whose run detected it
+     * @param invariant the violated invariant; {@link #HUNG} if the run did not end
      */
     record Kill(long seed, String invariant, String message) {}
 
@@ -34,7 +34,7 @@ final class Search implements Closeable {
         NEW_LOADER
     }
 
-    /** In the place of an invariant: no end within {@link #SECONDS_OF_A_SEED}. */
+    /** Reported instead of an invariant if a run does not end within {@link #SECONDS_OF_A_SEED}. */
     static final String HUNG = "hung";
 
     /** How long a seed may take before it counts as hung; a healthy one takes about one. */
@@ -115,7 +115,7 @@ final class Search implements Closeable {
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             in.lines().forEach(answers::add);
         } catch (IOException | UncheckedIOException e) {
-            answers.add(END); // it was ended while it spoke
+            answers.add(END); // the worker was killed while writing
             return;
         }
         answers.add(END);

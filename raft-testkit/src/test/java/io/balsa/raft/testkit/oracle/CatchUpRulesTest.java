@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Server 1 leads term 2 with nine entries of term 1; server 2 learns, and gets a vote from the tenth. */
+/** Server 1 leads term 2 with nine entries of term 1. Server 2 is a learner, and the tenth entry promotes it. */
 @DisplayName("The oracle objects, of a leader that gives a vote to a learner, to")
 class CatchUpRulesTest {
 

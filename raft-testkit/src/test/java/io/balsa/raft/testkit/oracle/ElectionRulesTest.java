@@ -161,7 +161,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("L4: one that consents though it is bound by the leader's lease")
         void bound() {
-            RealServer server = follower(LEASES); // as the oracle knows, and the core does not
+            RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));
 
             assertViolates("L4", () -> server.hears(question));
@@ -206,7 +206,7 @@ class ElectionRulesTest {
             RaftConfig known = RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
             RealServer server = new RealServer(known, RealServer.options(0, TIMEOUT));
             server.diskStandsStill();
-            followsOther(server); // in a new term, which is to be written
+            followsOther(server); // in a new term, which must be written
             return server;
         }
 

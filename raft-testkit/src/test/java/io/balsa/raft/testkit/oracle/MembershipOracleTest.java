@@ -33,7 +33,7 @@ class MembershipOracleTest {
 
     private final Stage stage = Stage.of(3, 0);
 
-    /** Server 1 leads term 1; its no-op is committed, on servers 1 and 2. Servers 4 and 5 are there and no members. */
+    /** Server 1 leads term 1; its no-op is committed, on servers 1 and 2. Servers 4 and 5 run as non-members. */
     @BeforeEach
     void commit() {
         stage.starts(N4, HardState.INITIAL);

@@ -33,13 +33,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A measurement, printed: what a call of the oracle costs in a cluster of five that does nothing but commit. */
+/** Measures and prints the cost of an oracle call in a cluster of five that only commits. */
 @Tag("long")
 @DisplayName("The oracle")
 class OracleSpeedTest {
 
     private static final int ROUNDS = Integer.getInteger("rounds", 40_000);
-    private static final int SLICES = 20; // of each quarter: the best of them had the processor for itself
+    private static final int SLICES = 20; // per quarter; the fastest one ran without CPU contention
 
     private final Membership membership = Membership.ofVoters(LongStream.rangeClosed(1, 5)
             .mapToObj(id -> Member.of(id, "fast:" + id))
@@ -71,7 +71,7 @@ class OracleSpeedTest {
         assertThat(best[3]).isLessThan(3 * best[1] + 100);
     }
 
-    /** Of this thread: a machine that has other things to do does not count. */
+    /** This thread's CPU time, which excludes other load on the machine. */
     private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }

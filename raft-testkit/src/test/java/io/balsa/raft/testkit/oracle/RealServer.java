@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Server 1 of three, with a real core, in front of an oracle that is told of everything; the others are up and do what is
- * needed. Where an oracle knows other settings than the core has, the core breaks rules.
+ * Server 1 of three, with a real core whose every action the oracle sees. The other two are scripted to cooperate.
+ * Giving the core different settings from the oracle makes it break rules.
  */
 final class RealServer {
 
@@ -43,7 +43,7 @@ final class RealServer {
     private long nowNanos;
     private boolean diskStandsStill;
 
-    /** The settings that the oracle knows, the options that the core has, and how eager each server is to lead. */
+    /** Takes the oracle's settings, the core's options, and each server's election priority. */
     RealServer(RaftConfig known, CoreOptions options, int... priorities) {
         List<Member> members = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
@@ -89,7 +89,7 @@ final class RealServer {
         step(new Input.Received(message));
     }
 
-    /** The oracle is told, but the core is not. */
+    /** Shows the message to the oracle, but not to the core. */
     void ignores(Message message) {
         oracle.onStep(SELF, core, new Input.Received(message));
     }

@@ -52,7 +52,7 @@ class SnapshotOracleTest {
         }
     }
 
-    /** Server 3 has got the snapshot, installed it, and is restored from it. */
+    /** Server 3 receives the snapshot, installs it, and restores its state machine from it. */
     private void install(SnapshotInfo snapshot) {
         stage.receives(N3, snapshot);
         stage.step(N3).installs(snapshot).synced();
@@ -324,7 +324,7 @@ class SnapshotOracleTest {
             other.step(N1).commits(1).unsynced();
             SnapshotInfo upTo1 = snapshot(1, 2, 0, other.founding);
             other.oracle.onSnapshotReceived(N3, upTo1);
-            other.step(N3).unsynced(); // its core has not heard of it yet, and may go on as before
+            other.step(N3).unsynced(); // its core has not been notified yet, and may continue as before
             other.restartsAfter(N3, upTo1, new HardState(2, Optional.empty()));
             other.oracle.fullCheck();
         }

@@ -36,7 +36,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Servers that do what a test says, however wrong, in front of an oracle. They begin with empty disks, all started. */
+/** Scripted servers whose actions, right or wrong, are shown to an oracle. They begin started, with empty disks. */
 final class Stage {
 
     static final NodeId N1 = NodeId.of(1);
@@ -45,7 +45,7 @@ final class Stage {
     static final NodeId N4 = NodeId.of(4);
     static final NodeId N5 = NodeId.of(5);
 
-    /** What a server is, as far as it has told. */
+    /** A server's state, as last reported to the oracle. */
     private static final class Actor {
         private long number;
         private long term;
@@ -107,7 +107,7 @@ final class Stage {
         return members(ids, new long[0], new long[0]);
     }
 
-    /** A membership of these voters, voters that are on their way out, and learners. */
+    /** A membership of these voters, outgoing voters and learners. */
     static Membership members(long[] voters, long[] outgoing, long[] learners) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         for (long[] ids : List.of(voters, outgoing, learners)) {
@@ -122,7 +122,7 @@ final class Stage {
         return ids;
     }
 
-    /** The same membership, in which this server is known by this store. */
+    /** Returns a copy that records this store id for this server. */
     static Membership withStore(Membership membership, NodeId id, long storeId) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         members.putAll(membership.members());
@@ -135,7 +135,7 @@ final class Stage {
         return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }
 
-    /** A snapshot that says to cover that, as of which a membership was in effect. */
+    /** A snapshot with this last position and membership. */
     static SnapshotInfo snapshot(long index, long term, long membershipIndex, Membership membership) {
         return new SnapshotInfo(new LogPosition(index, term), membershipIndex, membership, 100, 7);
     }
@@ -161,7 +161,7 @@ final class Stage {
         return new HardState(term, Optional.of(votedFor));
     }
 
-    /** The oracle must object to this, in the name of this invariant. */
+    /** Asserts that the action violates this invariant. */
     static void assertViolates(String invariant, ThrowingCallable act) {
         Violation violation = catchThrowableOfType(Violation.class, act);
         assertThat(violation).as("a violation of " + invariant).isNotNull();
@@ -176,7 +176,7 @@ final class Stage {
         return new Step(id);
     }
 
-    /** What a server's core wants done next: as it was before, save what a test says. */
+    /** Builds a server's next Ready, which is unchanged except for what the test sets. */
     final class Step {
 
         private final NodeId id;
@@ -235,7 +235,7 @@ final class Stage {
             return this;
         }
 
-        /** Before it appends anything. */
+        /** Installs a snapshot before any entries are appended. */
         Step installs(SnapshotInfo snapshot) {
             snapshots = new SnapshotWork(Optional.empty(), Optional.of(snapshot), 0);
             actor.memberships.clear();
@@ -271,7 +271,7 @@ final class Stage {
             return this;
         }
 
-        /** The oracle sees it, and nothing of it is synced. */
+        /** Shows the Ready to the oracle without syncing it. */
         void unsynced() {
             List<AfterSync> none = List.of();
             Ready ready = new Ready(
@@ -293,7 +293,7 @@ final class Stage {
                     ready);
         }
 
-        /** The oracle sees it, and it is synced. */
+        /** Shows the Ready to the oracle and syncs it. */
         void synced() {
             unsynced();
             oracle.onDurable(id, actor.number);
@@ -301,12 +301,12 @@ final class Stage {
         }
     }
 
-    /** A server starts, with an empty disk but for this. */
+    /** Starts a server with only this on its disk. */
     void starts(NodeId id, HardState state, EntryRun... found) {
         starts(id, 0, state, Optional.empty(), 0, found);
     }
 
-    /** A server starts with this store, and finds this in it, after what a snapshot stands for. */
+    /** Starts a server with this store, which holds these entries after a snapshot. */
     private void starts(
             NodeId id, long storeId, HardState state, Optional<SnapshotInfo> snapshot, long base, EntryRun... found) {
         LogPosition beginning =
@@ -334,58 +334,58 @@ final class Stage {
         actors.put(id, actor);
     }
 
-    /** A server starts again and finds this. */
+    /** Restarts a server with this stored state. */
     void restarts(NodeId id, HardState state, EntryRun... found) {
         oracle.onCrash(id);
         starts(id, state, found);
     }
 
-    /** A server starts again and finds a snapshot, and this after it. */
+    /** Restarts a server with a snapshot and these entries after it. */
     void restartsAfter(NodeId id, SnapshotInfo snapshot, HardState state, EntryRun... found) {
         oracle.onCrash(id);
         starts(id, 0, state, Optional.of(snapshot), snapshot.index(), found);
     }
 
-    /** A server starts again and finds all of its log, and a snapshot that covers the beginning. */
+    /** Restarts a server with its whole log and a snapshot that covers a prefix. */
     void restartsWith(NodeId id, SnapshotInfo snapshot, HardState state, EntryRun... found) {
         oracle.onCrash(id);
         starts(id, 0, state, Optional.of(snapshot), 0, found);
     }
 
-    /** A server starts again with another store, which is empty, unless a test says otherwise. */
+    /** Restarts a server with a new store, which is empty unless entries are given. */
     void wiped(NodeId id, long storeId, EntryRun... found) {
         oracle.onCrash(id);
         starts(id, storeId, HardState.INITIAL, Optional.empty(), 0, found);
     }
 
-    /** A server takes a snapshot of everything it has applied, and tells its core. */
+    /** Takes a snapshot of everything that a server has applied, and notifies its core. */
     void snaps(NodeId id, SnapshotInfo snapshot) {
         oracle.onCaptured(id);
         oracle.onSnapshotTaken(id, snapshot);
         oracle.onStep(id, new Input.SnapshotTaken(snapshot, 0, 0));
     }
 
-    /** A server has all of a snapshot that it was sent, and tells its core. */
+    /** Completes the reception of a snapshot, and notifies the server's core. */
     void receives(NodeId id, SnapshotInfo snapshot) {
         oracle.onSnapshotReceived(id, snapshot);
         oracle.onStep(id, new Input.SnapshotReceived(snapshot));
     }
 
-    /** Wins the votes of these, its own among them; does not lead yet. */
+    /** The candidate collects these votes, including its own, but does not lead yet. */
     void collectsVotes(NodeId candidate, long term, NodeId... voters) {
         for (NodeId voter : voters) {
             step(voter).votes(term, candidate).role(RaftRole.FOLLOWER).synced();
         }
     }
 
-    /** Wins the votes of these, its own among them, and leads. Its no-op goes to its own disk. */
+    /** The candidate collects these votes, including its own, becomes leader and syncs its no-op. */
     void elect(NodeId leader, long term, NodeId... voters) {
         collectsVotes(leader, term, voters);
         long next = actor(leader).lastIndex + 1;
         step(leader).leads().appends(noOp(next, term)).synced();
     }
 
-    /** These have the entries on their disks. */
+    /** Writes the entries to the disks of these followers. */
     void replicate(EntryRun run, NodeId... followers) {
         for (NodeId follower : followers) {
             long term = Math.max(run.term(), actor(follower).term);

@@ -26,7 +26,7 @@ class StoreOracleTest {
 
     private final Stage stage = Stage.of(3, 0);
 
-    /** Server 1 leads term 1; that server 3 has a certain store is committed, on servers 1 and 3. */
+    /** Server 1 leads term 1. A membership with server 3's store id is committed on servers 1 and 3. */
     @BeforeEach
     void commit() {
         stage.wiped(N3, STORE);
@@ -45,7 +45,8 @@ class StoreOracleTest {
     void allowsForgetting() {
         stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, STORE));
         stage.wiped(N3, NEXT_STORE);
-        stage.oracle.fullCheck(); // what is committed is on the disk of 1, and nobody leads by the vote of 3
+        stage.oracle
+                .fullCheck(); // server 1 has the committed entries on disk, and no leader depends on server 3's vote
         stage.step(N3)
                 .votes(1, N2)
                 .role(RaftRole.FOLLOWER)

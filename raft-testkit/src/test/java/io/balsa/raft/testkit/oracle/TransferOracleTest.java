@@ -149,7 +149,7 @@ class TransferOracleTest {
             stage.step(N1).notes(new Notice.LeaseReady(read, index, 99)).unsynced();
         }
 
-        /** Server 2 leads term 2, and has committed something, with server 3. */
+        /** Server 2 leads term 2, and has committed an entry with server 3. */
         private void anotherCommits() {
             stage.step(N2).commits(2).unsynced();
             stage.elect(N2, 2, N2, N3);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A planted bug: a server that has been started for the third time miscounts. */
+/** A deliberate bug: a server miscounts after its third start. */
 final class ForgetfulWorkload implements Workload {
 
     private static final int MOST_LIVES = 2;

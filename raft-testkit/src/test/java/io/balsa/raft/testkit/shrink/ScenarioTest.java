@@ -38,7 +38,7 @@ class ScenarioTest {
     @Test
     @DisplayName("decides the fates that are written down, and leaves the others to the weather")
     void doesNotNeedTheWeatherForWhatIsWritten() {
-        // Late snapshots depend on whether the weather duplicates at all, so both weathers must.
+        // Late snapshots depend on whether the network duplicates at all, so both profiles must.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed))
                 .filter(candidate -> candidate.weather().duplication() > 0)

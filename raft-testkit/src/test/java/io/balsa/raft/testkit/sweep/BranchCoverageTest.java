@@ -47,7 +47,7 @@ class BranchCoverageTest {
 
     private static final long FROM = Long.getLong("branches.from", 1);
 
-    /** The runtime's probes are log records of a logger that nobody else knows. */
+    /** The runtime's probes are log records of a logger that is private to it. */
     private final IRuntime runtime = new LoggerRuntime();
 
     private final RuntimeData data = new RuntimeData();
@@ -78,7 +78,7 @@ class BranchCoverageTest {
 
     private void run() {
         try (FolderFirstLoader loader = new FolderFirstLoader(folder)) {
-            // Assertions are branches as well, whose other side is a bug; so they are neither run nor counted.
+            // The other branch of an assertion is a bug, so assertions are neither run nor counted.
             loader.setDefaultAssertionStatus(false);
             LongFunction<String> trial = loader.trial(ClusterTrial.class);
             for (long seed = FROM; seed < FROM + SEEDS; seed++) {
@@ -139,7 +139,7 @@ class BranchCoverageTest {
         return tally;
     }
 
-    /** Counts what is no assertion. */
+    /** Counts branches other than assertions. */
     private static final class Tally {
 
         private final List<String> missed = new ArrayList<>();
@@ -170,7 +170,7 @@ class BranchCoverageTest {
             }
         }
 
-        /** Nor is the other side of a check to be taken after which the server stops because of a bug. */
+        /** A check that stops the server on a bug also counts as an assertion. */
         private static boolean isAssertion(List<String> source, int line) {
             return source.get(line - 1).strip().startsWith("assert ")
                     || source.get(line).strip().startsWith("throw new SafetyViolation(");

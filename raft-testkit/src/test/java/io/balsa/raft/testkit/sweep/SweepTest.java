@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A sweep")
 class SweepTest {
 
-    /** As many as take two cores for a few minutes. */
+    /** Enough to keep two cores busy for a few minutes. */
     private static final long SEEDS = Long.getLong("sweep.seeds", 1_500);
 
-    /** Enough to notice what breaks often, and too few for floors. */
+    /** Enough to catch frequent failures, but too few for the coverage floors. */
     private static final long FEW_SEEDS = 120;
 
     private static final long QUICK_SEEDS = 30;

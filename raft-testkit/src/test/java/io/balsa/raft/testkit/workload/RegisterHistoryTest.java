@@ -77,7 +77,7 @@ class RegisterHistoryTest {
         assertThatCode(() -> history.check(false)).doesNotThrowAnyException();
     }
 
-    /** After those with higher numbers, and the deletions among them. */
+    /** A put comes after those with higher numbers, and after the deletions among them. */
     private static long placeOf(int put) {
         long deletions = 0;
         for (int i = put + 1; i < MANY; i++) {

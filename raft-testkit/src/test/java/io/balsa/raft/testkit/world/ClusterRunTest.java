@@ -49,7 +49,8 @@ class ClusterRunTest {
     @Test
     @DisplayName("loses no work in fair weather without faults, and nobody is elected twice")
     void isQuietInPeace() {
-        // In the end a leader dies: who has passed something on to it cannot know what became of that.
+        // A leader dies at the end, so a follower that forwarded a command to it cannot know the
+        // outcome.
         List<Plan> plans = LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(seed ->
                         Plan.of(seed, 5).with(Weather.FAIR).with(Set.of()).with(Upkeep.NONE))

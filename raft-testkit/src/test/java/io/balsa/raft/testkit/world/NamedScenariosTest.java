@@ -27,7 +27,7 @@ class NamedScenariosTest {
 
     private final ClusterRun run = new ClusterRun(plan());
 
-    /** No chance but that of the network's delays and of the election timeouts. */
+    /** The only randomness is in network delays and election timeouts. */
     private static Plan plan() {
         Plan any = Plan.of(7, 3);
         return new Plan(
@@ -175,7 +175,7 @@ class NamedScenariosTest {
         assertThat(run.nemesis().caretaker().crashes()).isEqualTo(1);
     }
 
-    /** For how long the leader has not heard a server. */
+    /** The time since the leader last heard from a server. */
     private static long silenceOf(SimulatedServer server, SimulatedServer leader) {
         return node(leader).members().stream()
                 .filter(member -> member.id().equals(server.id()))
