@@ -5,6 +5,7 @@ import static io.balsa.raft.examples.sharded.StoredHosts.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.Command;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
@@ -186,7 +187,7 @@ class ClusterBackupTest {
         hosts.write(0, "old");
         hosts.stop(3);
         hosts.write(0, "new");
-        hosts.leader(0).membership().remove(3).join();
+        hosts.leader(0).membership().ensure(MembershipChange.begin().remove(NodeId.of(3))).join();
         hosts.host(1).destroy(1).join();
         hosts.host(2).destroy(1).join();
         hosts.start(3);
