@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.host.HostParts;
 import io.balsa.raft.runtime.host.HostRuntime;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,6 +169,7 @@ public interface RaftHost extends AutoCloseable {
                 - NodeIdentity.groupName("", Integer.MAX_VALUE).length();
 
         private final List<GroupSetup> setups = new ArrayList<>();
+        private final List<ObjIntConsumer<RaftNode>> openHooks = new ArrayList<>();
         private @Nullable String cluster;
         private @Nullable NodeId id;
         private @Nullable HostStorage storage;
@@ -220,6 +223,15 @@ public interface RaftHost extends AutoCloseable {
         /** Adds a step that configures each replica. */
         public Builder groups(GroupSetup setup) {
             setups.add(Objects.requireNonNull(setup, "setup"));
+            return this;
+        }
+
+        /**
+         * Adds a step that receives each replica and its group id just before the replica starts, including after a restart. Use it
+         * to add {@linkplain RaftNode#onLeadership leadership listeners}. It must not block; if it throws, the group is not opened.
+         */
+        public Builder onOpen(ObjIntConsumer<RaftNode> hook) {
+            openHooks.add(Objects.requireNonNull(hook, "hook"));
             return this;
         }
 
@@ -280,7 +292,7 @@ public interface RaftHost extends AutoCloseable {
                     CROWD,
                     dedicatedApplyThread,
                     TRANSFERS_PER_PEER);
-            HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(setups));
+            HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(setups), List.copyOf(openHooks));
             return new HostRuntime(
                     new HostParts(cluster, id, storage, transport, config, replicas, deleteData, limits),
                     Seams.production(id, config.idleStrategy()));
@@ -303,16 +315,22 @@ public interface RaftHost extends AutoCloseable {
         }
 
         private static HostParts.Replicas replicas(
-                String cluster, NodeId id, RaftConfig config, List<GroupSetup> setups) {
+                String cluster,
+                NodeId id,
+                RaftConfig config,
+                List<GroupSetup> setups,
+                List<ObjIntConsumer<RaftNode>> hooks) {
             return (group, initial, storage, transport, seams) -> {
                 RaftNode.Builder replica = RaftNode.builder();
                 setups.forEach(setup -> setup.configure(group, replica));
-                return replica.cluster(NodeIdentity.groupName(cluster, group))
+                NodeRuntime node = replica.cluster(NodeIdentity.groupName(cluster, group))
                         .id(id.value())
                         .storage(storage)
                         .transport(transport)
                         .config(config)
                         .buildHosted(initial, seams);
+                hooks.forEach(hook -> hook.accept(node, group));
+                return node;
             };
         }
     }

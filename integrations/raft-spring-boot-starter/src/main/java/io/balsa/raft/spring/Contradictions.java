@@ -37,7 +37,7 @@ final class Contradictions {
         check.refuseBeans(StateMachine.class, "the GroupSetup must make a new one each time a group is opened");
         check.refuseBeans(Storage.class, "a host needs a HostStorage");
         check.refuseBeans(RaftNodeCustomizer.class, "use the GroupSetup or a RaftHostCustomizer");
-        check.refuseBeans(LeadershipListener.class, "pass a listener to host.group(id).onLeadership instead");
+        check.refuseBeans(LeadershipListener.class, "add one to each replica with RaftHost.Builder.onOpen");
         check.failIfAny("a RaftHost.GroupSetup bean makes the starter run a host, which cannot use:");
     }
 

@@ -72,7 +72,7 @@ final class GroupRegistry extends AbstractAgent {
     private void isolate(int id, String verb, Runnable action) {
         try {
             action.run();
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
             storage.checkIntact();
             LOG.error(
                     "node={} cluster={} could not {} group {}",
@@ -169,7 +169,7 @@ final class GroupRegistry extends AbstractAgent {
             groups.put(id, group);
             unopened.remove(id);
             return group.node;
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
             if (storage.initialMembership(id).isPresent()) {
                 unopened.put(id, e);
                 groups.remove(id);

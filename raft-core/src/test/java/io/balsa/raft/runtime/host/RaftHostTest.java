@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +51,38 @@ final class RaftHostTest {
 
         IntStream.range(0, 20).forEach(group -> assertThat(hosts.add(group, 1)).isEqualTo(group + 1));
         assertThat(hosts.host(2).group(7).identity().cluster()).isEqualTo("shop.7");
+    }
+
+    @Test
+    @DisplayName("a listener that is added on opening follows its group across a restart")
+    void listenersAfterRestart() {
+        List<Integer> led = new CopyOnWriteArrayList<>();
+        hosts.settings = builder -> builder.onOpen((replica, group) -> replica.onLeadership(term -> led.add(group)));
+        RaftHost host = hosts.start(1);
+        host.create(7, List.of(Hosts.member(1))).join();
+        Hosts.eventually(() -> assertThat(led).containsExactly(7));
+
+        host.restart(7).join();
+
+        Hosts.eventually(() -> assertThat(led).containsExactly(7, 7));
+    }
+
+    @Test
+    @DisplayName("a class that one group's setup lacks stops only that group")
+    void missingClass() {
+        hosts.start(1).create(1, List.of(Hosts.member(1))).join();
+        hosts.host(1).create(2, List.of(Hosts.member(1))).join();
+        hosts.host(1).close();
+        hosts.settings = builder -> builder.groups((group, replica) -> {
+            if (group == 1) {
+                throw new NoClassDefFoundError("some/Driver");
+            }
+        });
+
+        RaftHost host = hosts.start(1);
+
+        assertThat(host.health().problems()).asString().contains("group 1", "some/Driver");
+        assertThat(host.group(2).awaitLeader()).succeedsWithin(Duration.ofSeconds(10));
     }
 
     @Test

@@ -5,12 +5,12 @@ import static io.balsa.raft.examples.sharded.StoredHosts.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.Command;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.examples.sharded.StoredHosts.Printed;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -187,7 +187,10 @@ class ClusterBackupTest {
         hosts.write(0, "old");
         hosts.stop(3);
         hosts.write(0, "new");
-        hosts.leader(0).membership().ensure(MembershipChange.begin().remove(NodeId.of(3))).join();
+        hosts.leader(0)
+                .membership()
+                .ensure(MembershipChange.begin().remove(NodeId.of(3)))
+                .join();
         hosts.host(1).destroy(1).join();
         hosts.host(2).destroy(1).join();
         hosts.start(3);
