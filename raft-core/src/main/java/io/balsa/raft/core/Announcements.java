@@ -24,11 +24,11 @@ final class Announcements {
                 && lastRole.leader().equals(core.leader());
         if (!sameRole) {
             lastRole = role();
-            outbox.tell(lastRole);
+            outbox.emit(lastRole);
         }
         if (lastMembership != core.membership()) {
             lastMembership = core.membership();
-            outbox.tell(new Notice.MembershipChanged(lastMembership, core.membershipIndex()));
+            outbox.emit(new Notice.MembershipChanged(lastMembership, core.membershipIndex()));
         }
     }
 

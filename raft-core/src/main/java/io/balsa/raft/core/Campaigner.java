@@ -14,7 +14,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
 
     Campaigner(RaftCore core) {
         super(core);
-        core.candidacy().tries();
+        core.candidacy().onCampaign();
         deadlineNanos = core.candidacy().drawDeadline();
     }
 
@@ -52,7 +52,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     }
 
     /** Counts a dead voter as a refusal, to detect a split vote early. A later grant from it still counts. */
-    void expectNothingOf(NodeId voter) {
+    void countAsRefusal(NodeId voter) {
         ballot.count(voter, false);
     }
 
@@ -69,7 +69,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     @Override
     void onTimePassed() {
         if (core.nowNanos() - deadlineNanos >= 0) {
-            if (core.candidacy().isOpen()) {
+            if (core.candidacy().mayCampaign()) {
                 core.candidacy().campaign();
             } else {
                 core.becomeFollower(null);
@@ -77,7 +77,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         }
     }
 
-    void waitLonger() {
+    void resetDeadline() {
         deadlineNanos = core.candidacy().drawDeadline();
     }
 

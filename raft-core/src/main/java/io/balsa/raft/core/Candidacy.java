@@ -12,10 +12,10 @@ import java.util.Optional;
  */
 final class Candidacy {
 
-    private static final int MOST_WAITS = 3;
+    private static final int MAX_PRIORITY_DELAYS = 3;
     private static final int CROWDED_DOUBLINGS = 2;
-    private static final int MOST_QUESTIONS = 16; // per election timeout, while expedited
-    private static final int MOST_DOUBLINGS = 4; // of the pause, which then is an election timeout
+    private static final int MAX_PRE_VOTES = 16; // per election timeout, while expedited
+    private static final int MAX_DOUBLINGS = 4; // of the pause, which then is an election timeout
 
     private static final int FULL_DISK_WAIT = 2; // election timeouts in which a node with free space can win first
     private static final int FULL_DISK_BACKOFF = 16; // election timeouts in which the other nodes can try
@@ -27,10 +27,10 @@ final class Candidacy {
     private boolean removed;
     private boolean hasTurn; // the host allows this server to start elections
     private boolean awaitsTurn;
-    private boolean hasTried; // has campaigned since it last heard from a leader
+    private boolean hasCampaigned; // has campaigned since it last heard from a leader
     private int defeats; // elections lost since it last heard from a leader
-    private boolean hurries;
-    private long hurriesUntilNanos;
+    private boolean expedited;
+    private long regularDeadlineNanos;
     private Optional<NodeId> goneLeader = Optional.empty(); // reported dead, and not heard from since
 
     Candidacy(RaftCore core) {
@@ -44,9 +44,9 @@ final class Candidacy {
     void heardLeader() {
         heardLeaderNanos = core.nowNanos();
         removed = false;
-        hasTried = false;
+        hasCampaigned = false;
         defeats = 0;
-        hurries = false;
+        expedited = false;
         awaitsTurn = false;
         goneLeader = Optional.empty();
     }
@@ -64,8 +64,8 @@ final class Candidacy {
     }
 
     /** Records a campaign. Voters with a higher priority have now had their head start. */
-    void tries() {
-        hasTried = true;
+    void onCampaign() {
+        hasCampaigned = true;
     }
 
     /**
@@ -121,8 +121,8 @@ final class Candidacy {
     /**
      * Whether this server may campaign. With a full disk it can still serve reads, so it campaigns as a last resort.
      */
-    boolean isOpen() {
-        return isFit() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
+    boolean mayCampaign() {
+        return isEligible() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
     }
 
     /** A node with a full disk campaigns last (ADR 84). */
@@ -154,17 +154,20 @@ final class Candidacy {
     }
 
     /** Whether this server may accept a leadership transfer, which releases it from the leader's lease. */
-    boolean isOpenToTransfer() {
-        return isFit() && !core.disk().isFull();
+    boolean mayAcceptTransfer() {
+        return isEligible() && !core.disk().isFull();
     }
 
     /** Whether this server is a voter with its original store, a complete log and a responsive disk. */
-    private boolean isFit() {
-        return isVoter() && !isForgetful() && !log.isMending() && !core.disk().isSlow(core.nowNanos());
+    private boolean isEligible() {
+        return isVoter()
+                && !hasLostStore()
+                && !log.isUnderRepair()
+                && !core.disk().isSlow(core.nowNanos());
     }
 
     /** Whether the membership records another store for this server, which has then lost its earlier votes (ADR 25). */
-    private boolean isForgetful() {
+    private boolean hasLostStore() {
         long known = log.membership().storeOf(core.self());
         return known != 0 && core.storeId() != 0 && known != core.storeId();
     }
@@ -175,12 +178,12 @@ final class Candidacy {
      */
     void campaign() {
         if (core.settings().options().hosted() && !hasTurn && !isOnlyVoter()) {
-            hurries = false;
+            expedited = false;
             awaitsTurn = true;
             core.becomeFollower(null);
             return;
         }
-        if ((core.settings().preVote() || isInHurry()) && !isOnlyVoter()) {
+        if ((core.settings().preVote() || isExpedited()) && !isOnlyVoter()) {
             core.become(new PreCandidate(core));
         } else {
             core.becomeCandidate(false);
@@ -194,13 +197,13 @@ final class Candidacy {
      * @param deadlineNanos the regular election deadline
      * @return the time of the next pre-vote
      */
-    long hurry(long deadlineNanos) {
+    long expedite(long deadlineNanos) {
         // A replica that has just resumed may be overdue, and must not draw a whole new timeout.
-        if (!isFit() || isOnlyVoter() || core.nowNanos() - deadlineNanos >= 0) {
+        if (!isEligible() || isOnlyVoter() || core.nowNanos() - deadlineNanos >= 0) {
             return deadlineNanos;
         }
-        hurries = true;
-        hurriesUntilNanos = deadlineNanos;
+        expedited = true;
+        regularDeadlineNanos = deadlineNanos;
         return drawDeadline();
     }
 
@@ -217,8 +220,8 @@ final class Candidacy {
      * @return the time of the next pre-vote
      */
     long deadlineAfterDefeat() {
-        defeats = Math.min(defeats + 1, MOST_DOUBLINGS);
-        return hurry(drawDeadline());
+        defeats = Math.min(defeats + 1, MAX_DOUBLINGS);
+        return expedite(drawDeadline());
     }
 
     boolean awaitsTurn() {
@@ -234,19 +237,19 @@ final class Candidacy {
         }
     }
 
-    boolean isInHurry() {
-        return hurries && core.nowNanos() - hurriesUntilNanos < 0;
+    boolean isExpedited() {
+        return expedited && core.nowNanos() - regularDeadlineNanos < 0;
     }
 
     /** The regular election deadline: the one saved when the campaign was expedited, or else {@code deadlineNanos}. */
-    long unhurried(long deadlineNanos) {
-        return isInHurry() ? hurriesUntilNanos : deadlineNanos;
+    long regularDeadline(long deadlineNanos) {
+        return isExpedited() ? regularDeadlineNanos : deadlineNanos;
     }
 
     /** Cancels an expedited or queued campaign, to await the outcome of an election that is under way. */
-    void calmDown() {
+    void cancelPendingCampaign() {
         awaitsTurn = false;
-        hurries = false;
+        expedited = false;
     }
 
     /**
@@ -256,12 +259,12 @@ final class Candidacy {
      */
     long drawDeadline() {
         long timeout = core.settings().electionTimeoutNanos();
-        int waits = hasTried ? 0 : log.membership().prioritiesAbove(core.self(), MOST_WAITS);
-        if (isInHurry()) {
+        int waits = hasCampaigned ? 0 : log.membership().prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
+        if (isExpedited()) {
             // A crowded host replies late, so a repeated request waits longer, as does a lower priority.
-            int pauses = hasTried ? 1 : waits;
+            int pauses = hasCampaigned ? 1 : waits;
             int doublings = core.isCrowded() && pauses > 0 ? Math.max(defeats, CROWDED_DOUBLINGS) : defeats;
-            return drawPause((timeout / MOST_QUESTIONS) << doublings, pauses);
+            return drawPause((timeout / MAX_PRE_VOTES) << doublings, pauses);
         }
         return core.nowNanos() + timeout * (1 + waits) + core.random().nextLong(timeout);
     }
@@ -272,6 +275,6 @@ final class Candidacy {
     private long drawPause(long pauseNanos, int waits) {
         long fromNanos = isBoundByLease() ? heardLeaderNanos + leaseBoundNanos() : core.nowNanos();
         long deadlineNanos = fromNanos + pauseNanos * waits + core.random().nextLong(pauseNanos);
-        return deadlineNanos - hurriesUntilNanos < 0 ? deadlineNanos : hurriesUntilNanos;
+        return deadlineNanos - regularDeadlineNanos < 0 ? deadlineNanos : regularDeadlineNanos;
     }
 }

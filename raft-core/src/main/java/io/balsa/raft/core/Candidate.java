@@ -27,7 +27,7 @@ final class Candidate extends Campaigner {
     @Override
     void begin() {
         super.begin();
-        core.candidacy().takeGoneLeader().ifPresent(this::expectNothingOf);
+        core.candidacy().takeGoneLeader().ifPresent(this::countAsRefusal);
     }
 
     @Override
@@ -49,7 +49,7 @@ final class Candidate extends Campaigner {
     public void onRequestVote(RequestVote request) {
         super.onRequestVote(request);
         if (!log.last().isAtLeastAsUpToDateAs(request.last())) {
-            waitLonger();
+            resetDeadline();
         }
     }
 
@@ -57,13 +57,13 @@ final class Candidate extends Campaigner {
     public void onRequestVoteReply(RequestVoteReply reply) {
         if (core.candidacy().isRemovedBy(reply.removedAt())) {
             core.candidacy().removed();
-        } else if (!isForgetful(reply)) {
+        } else if (!hasLostStore(reply)) {
             count(reply.from(), reply.granted());
         }
     }
 
     /** A voter that lost its store may already have voted for another candidate in this term (ADR 25). */
-    private boolean isForgetful(RequestVoteReply reply) {
+    private boolean hasLostStore(RequestVoteReply reply) {
         long known = log.membership().storeOf(reply.from());
         return known != 0 && reply.storeId() != 0 && reply.storeId() != known;
     }
@@ -91,7 +91,7 @@ final class Candidate extends Campaigner {
         if (ownVoteWritten || core.nowNanos() - deadlineNanos() < 0) {
             super.onTimePassed();
         } else {
-            waitLonger();
+            resetDeadline();
         }
     }
 }

@@ -14,7 +14,7 @@ final class Candidates {
     private final RaftCore core;
     private final RaftLog log;
     private final Replicator replicator;
-    private final SortedMap<NodeId, Report> objections = new TreeMap<>(); // each holds until a later round is confirmed
+    private final SortedMap<NodeId, Report> notReady = new TreeMap<>(); // each holds until a later round is confirmed
 
     Candidates(RaftCore core, Replicator replicator) {
         this.core = core;
@@ -23,23 +23,23 @@ final class Candidates {
     }
 
     /** The follower's reply to this heartbeat round says that it is not ready. */
-    void onObjection(NodeId id, long round, Readiness readiness) {
-        objections.merge(id, new Report(round, readiness), (known, next) -> next.round >= known.round ? next : known);
-        objections.keySet().removeIf(peer -> replicator.follower(peer) == null);
+    void onNotReady(NodeId id, long round, Readiness readiness) {
+        notReady.merge(id, new Report(round, readiness), (known, next) -> next.round >= known.round ? next : known);
+        notReady.keySet().removeIf(peer -> replicator.follower(peer) == null);
     }
 
     void onGone(NodeId id) {
-        onObjection(id, replicator.confirmedRound(id), Readiness.UNABLE);
+        onNotReady(id, replicator.confirmedRound(id), Readiness.UNABLE);
     }
 
     Readiness readiness(NodeId id) {
         Progress follower = replicator.follower(id);
         if (follower == null
-                || follower.isForgetful()
+                || follower.hasLostStore()
                 || !log.membership().voters().contains(id)) {
             return Readiness.UNABLE;
         }
-        Report report = objections.get(id);
+        Report report = notReady.get(id);
         return report != null && report.round >= follower.confirmedRound() ? report.readiness : Readiness.READY;
     }
 
@@ -60,7 +60,7 @@ final class Candidates {
 
     private boolean isResponsiveVoter(Progress follower) {
         return log.membership().voters().contains(follower.id())
-                && !follower.isForgetful()
+                && !follower.hasLostStore()
                 && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos();
     }
 }

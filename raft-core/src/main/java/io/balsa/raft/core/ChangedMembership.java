@@ -157,7 +157,7 @@ final class ChangedMembership {
     }
 
     /** Checks the condition of a conditional change. Differences in store ids do not count. */
-    static void requireSameButForStores(Membership one, Membership other) throws Impossible {
+    static void requireSameExceptStores(Membership one, Membership other) throws Impossible {
         boolean same = one.voters().equals(other.voters()) && one.learners().equals(other.learners());
         for (Member member : one.members().values()) {
             same &= member.withStore(other.storeOf(member.id()))
@@ -228,9 +228,9 @@ final class ChangedMembership {
         // A store id marks a learner for automatic promotion, so clear it on new learners.
         members.replaceAll(
                 (id, member) -> learners.contains(id) && !before.isLearner(id) ? member.withStore(0) : member);
-        SortedSet<NodeId> onTheWay = new TreeSet<>(before.members().keySet());
-        onTheWay.addAll(members.keySet());
-        require(onTheWay.size() <= Membership.MAX_MEMBERS, ChangeRefusal.TOO_MANY_MEMBERS);
+        SortedSet<NodeId> jointMembers = new TreeSet<>(before.members().keySet());
+        jointMembers.addAll(members.keySet());
+        require(jointMembers.size() <= Membership.MAX_MEMBERS, ChangeRefusal.TOO_MANY_MEMBERS);
         return new Membership(members, voters, new TreeSet<>(), learners);
     }
 

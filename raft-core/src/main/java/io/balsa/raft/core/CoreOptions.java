@@ -10,7 +10,7 @@ package io.balsa.raft.core;
  * @param catchUpNanos how long a new voter may take to catch up
  * @param trailingEntries how many entries covered by a snapshot to keep for lagging followers, until
  *     {@link Input.SnapshotTaken} sets another number
- * @param pieceBytes the size of a snapshot chunk
+ * @param chunkBytes the size of a snapshot chunk
  * @param snapshotBytesPerSecond the snapshot transfer rate per follower; 0 for no limit
  * @param hosted whether the server shares a host with other groups: it then campaigns in turns and caches no committed
  *     entries
@@ -21,7 +21,7 @@ public record CoreOptions(
         long silenceNanos,
         long catchUpNanos,
         long trailingEntries,
-        int pieceBytes,
+        int chunkBytes,
         long snapshotBytesPerSecond,
         boolean hosted) {
 
@@ -32,7 +32,7 @@ public record CoreOptions(
             long silenceNanos,
             long catchUpNanos,
             long trailingEntries,
-            int pieceBytes,
+            int chunkBytes,
             long snapshotBytesPerSecond) {
         this(
                 leaseNanos,
@@ -40,7 +40,7 @@ public record CoreOptions(
                 silenceNanos,
                 catchUpNanos,
                 trailingEntries,
-                pieceBytes,
+                chunkBytes,
                 snapshotBytesPerSecond,
                 false);
     }

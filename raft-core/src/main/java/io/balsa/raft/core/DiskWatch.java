@@ -6,9 +6,9 @@ import java.util.Deque;
 /** Tracks how long writes have been waiting for the disk, and whether the disk is full. */
 final class DiskWatch {
 
-    private record Given(long number, long nanos) {}
+    private record Write(long number, long nanos) {}
 
-    private final Deque<Given> unfinished = new ArrayDeque<>();
+    private final Deque<Write> pending = new ArrayDeque<>();
     private final long longestNanos;
     private boolean full;
 
@@ -17,18 +17,18 @@ final class DiskWatch {
     }
 
     /** Starts timing the Ready's writes, if it has any. */
-    void given(Ready ready, long nowNanos) {
+    void onReadyTaken(Ready ready, long nowNanos) {
         if (ready.mustSync()) {
-            unfinished.add(new Given(ready.number(), nowNanos));
+            pending.add(new Write(ready.number(), nowNanos));
         }
     }
 
     boolean isIdle() {
-        return unfinished.isEmpty() && !full;
+        return pending.isEmpty() && !full;
     }
 
-    void room(boolean there) {
-        full = !there;
+    void onDiskSpace(boolean hasSpace) {
+        full = !hasSpace;
     }
 
     /** Whether the disk is too full for commands. Small entries, such as a leader's no-op, may still fit. */
@@ -38,22 +38,22 @@ final class DiskWatch {
 
     /** Everything up to the Ready of this number is durable. */
     void persisted(long number) {
-        while (!unfinished.isEmpty() && unfinished.peek().number <= number) {
-            unfinished.remove();
+        while (!pending.isEmpty() && pending.peek().number <= number) {
+            pending.remove();
         }
     }
 
     /** Whether the oldest pending write has exceeded the time limit. */
     boolean isSlow(long nowNanos) {
-        return !unfinished.isEmpty() && nowNanos - unfinished.peek().nanos >= longestNanos;
+        return !pending.isEmpty() && nowNanos - pending.peek().nanos >= longestNanos;
     }
 
     /** The earlier of {@code deadlineNanos} and the future time at which the disk will count as slow. */
     long earlierDeadline(long nowNanos, long deadlineNanos) {
-        if (unfinished.isEmpty() || isSlow(nowNanos)) {
+        if (pending.isEmpty() || isSlow(nowNanos)) {
             return deadlineNanos;
         }
-        long slow = unfinished.peek().nanos + longestNanos;
+        long slow = pending.peek().nanos + longestNanos;
         return slow - deadlineNanos < 0 ? slow : deadlineNanos;
     }
 }

@@ -89,7 +89,7 @@ final class Follower extends Role {
     void onTimePassed() {
         if (core.nowNanos() - electionDeadlineNanos < 0) {
             reads.onTimePassed(leader);
-        } else if (core.candidacy().isOpen()) {
+        } else if (core.candidacy().mayCampaign()) {
             core.candidacy().campaign();
         } else {
             loseLeader();
@@ -99,7 +99,7 @@ final class Follower extends Role {
     /** There may be no leader after a start, so pre-vote early. If there is one, the other voters refuse. */
     @Override
     void onStarted() {
-        electionDeadlineNanos = core.candidacy().hurry(electionDeadlineNanos);
+        electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
     }
 
     /**
@@ -112,7 +112,7 @@ final class Follower extends Role {
         if (peer.equals(leader) && !leaderGone) {
             leaderGone = true;
             core.candidacy().leaderIsGone(peer);
-            electionDeadlineNanos = core.candidacy().hurry(electionDeadlineNanos);
+            electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
         }
     }
 
@@ -183,7 +183,7 @@ final class Follower extends Role {
         LogPosition previous = request.previous();
         LogPosition hint = log.lastPositionWithin(previous.index(), previous.term());
         core.send(new AppendEntriesRejected(
-                core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isMending()));
+                core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isUnderRepair()));
     }
 
     /** Reports lost entries unprompted. An idle leader would otherwise keep counting them as replicated. */
@@ -209,7 +209,7 @@ final class Follower extends Role {
                 request.round(),
                 core.storeId(),
                 core.candidacy().leaseBoundNanos()));
-        if (log.isMending()) {
+        if (log.isUnderRepair()) {
             askForWhatWasLost(request.from());
             repair.ask(request.from());
         }
@@ -246,7 +246,7 @@ final class Follower extends Role {
     }
 
     @Override
-    void onPieceStored(Input.PieceStored input) {
+    void onChunkStored(Input.ChunkStored input) {
         if (leader != null) {
             core.send(new InstallSnapshotReply(
                     core.currentTerm(), core.self(), leader, input.snapshot().last(), input.received()));
@@ -265,7 +265,7 @@ final class Follower extends Role {
     /** "TimeoutNow … causes the target to start an election immediately" (section 3.10), without a pre-vote. */
     @Override
     public void onTimeoutNow(TimeoutNow request) {
-        if (request.from().equals(leader) && core.candidacy().isOpenToTransfer()) {
+        if (request.from().equals(leader) && core.candidacy().mayAcceptTransfer()) {
             core.becomeCandidate(true);
         }
     }

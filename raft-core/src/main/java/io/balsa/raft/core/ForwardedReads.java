@@ -47,7 +47,7 @@ final class ForwardedReads {
         }
         // A full disk accepts no commands, so the read would wait until there is space. The leader can serve it now.
         boolean unreachable = core.disk().isFull() && reply.index() > core.lastIndex();
-        core.tell(
+        core.emit(
                 unreachable
                         ? new Notice.ReadFailed(answered.read, Notice.Refusal.NOT_LEADER)
                         : new Notice.ReadReady(answered.read, reply.index()));
@@ -58,7 +58,7 @@ final class ForwardedReads {
         waiting.values().removeIf(read -> {
             boolean tooLate = now - read.giveUpNanos >= 0;
             if (tooLate) {
-                core.tell(new Notice.ReadFailed(read.read, Notice.Refusal.TIMED_OUT));
+                core.emit(new Notice.ReadFailed(read.read, Notice.Refusal.TIMED_OUT));
             }
             return tooLate;
         });
@@ -75,7 +75,7 @@ final class ForwardedReads {
     }
 
     void failAll() {
-        waiting.values().forEach(read -> core.tell(new Notice.ReadFailed(read.read, Notice.Refusal.NOT_LEADER)));
+        waiting.values().forEach(read -> core.emit(new Notice.ReadFailed(read.read, Notice.Refusal.NOT_LEADER)));
         waiting.clear();
     }
 

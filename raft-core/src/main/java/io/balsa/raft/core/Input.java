@@ -106,12 +106,12 @@ public sealed interface Input {
     /**
      * The disk has become full, or has free space again. Pending writes are not lost: they wait for space.
      *
-     * @param hasRoom whether there is free space; assumed true until the first such input
+     * @param hasSpace whether there is free space; assumed true until the first such input
      */
-    record RoomChanged(boolean hasRoom) implements Input {
+    record DiskSpaceChanged(boolean hasSpace) implements Input {
         @Override
         public void dispatch(Handler handler) {
-            handler.onRoomChanged(this);
+            handler.onDiskSpaceChanged(this);
         }
     }
 
@@ -153,23 +153,23 @@ public sealed interface Input {
      * @param load the request
      * @param data empty if the snapshot was deleted or is unreadable
      */
-    record PieceLoaded(Load.Piece load, Optional<SnapshotBytes> data) implements Input {
+    record ChunkLoaded(Load.Chunk load, Optional<SnapshotBytes> data) implements Input {
         @Override
         public void dispatch(Handler handler) {
-            handler.onPieceLoaded(this);
+            handler.onChunkLoaded(this);
         }
     }
 
     /**
-     * The storage has handled the chunk in {@link SnapshotWork#piece}.
+     * The storage has handled the chunk in {@link SnapshotWork#chunk}.
      *
      * @param snapshot the snapshot that the chunk belongs to
      * @param received the bytes stored so far, which are not durable yet
      */
-    record PieceStored(SnapshotInfo snapshot, long received) implements Input {
+    record ChunkStored(SnapshotInfo snapshot, long received) implements Input {
         @Override
         public void dispatch(Handler handler) {
-            handler.onPieceStored(this);
+            handler.onChunkStored(this);
         }
     }
 
@@ -185,10 +185,10 @@ public sealed interface Input {
      * A local snapshot is durable, so the entries that it covers may be compacted.
      *
      * @param trailingEntries how many covered entries to keep from now on, for lagging followers
-     * @param damagedIndex compact through this index as soon as a snapshot covers it, because entries up to it are
+     * @param urgentIndex compact through this index as soon as a snapshot covers it, because entries up to it are
      *     corrupt on disk; 0 if none are
      */
-    record SnapshotTaken(SnapshotInfo snapshot, long trailingEntries, long damagedIndex) implements Input {
+    record SnapshotTaken(SnapshotInfo snapshot, long trailingEntries, long urgentIndex) implements Input {
         @Override
         public void dispatch(Handler handler) {
             handler.onSnapshotTaken(this);
@@ -298,8 +298,8 @@ public sealed interface Input {
         /** See {@link Persisted}. */
         void onPersisted(Persisted input);
 
-        /** See {@link RoomChanged}. */
-        void onRoomChanged(RoomChanged input);
+        /** See {@link DiskSpaceChanged}. */
+        void onDiskSpaceChanged(DiskSpaceChanged input);
 
         /** See {@link Loaded}. */
         void onLoaded(Loaded input);
@@ -310,11 +310,11 @@ public sealed interface Input {
         /** See {@link PeerGone}. */
         void onPeerGone(PeerGone input);
 
-        /** See {@link PieceLoaded}. */
-        void onPieceLoaded(PieceLoaded input);
+        /** See {@link ChunkLoaded}. */
+        void onChunkLoaded(ChunkLoaded input);
 
-        /** See {@link PieceStored}. */
-        void onPieceStored(PieceStored input);
+        /** See {@link ChunkStored}. */
+        void onChunkStored(ChunkStored input);
 
         /** See {@link SnapshotReceived}. */
         void onSnapshotReceived(SnapshotReceived input);

@@ -34,7 +34,7 @@ final class Leader extends Role {
     private final Lease lease;
     private final Transfer transfer;
     private final MembershipChanger changer;
-    private final StoreKeeper stores;
+    private final StoreTracker stores;
     private final Optional<NodeId> self;
     private final long electedNanos;
     private long heartbeatDeadlineNanos;
@@ -54,7 +54,7 @@ final class Leader extends Role {
         lease = new Lease(core.settings().options());
         transfer = new Transfer(core, replicator, lease);
         changer = new MembershipChanger(core, this);
-        stores = new StoreKeeper(core, this);
+        stores = new StoreTracker(core, this);
     }
 
     @Override
@@ -153,11 +153,11 @@ final class Leader extends Role {
 
     private void heartbeat() {
         sendHeartbeats();
-        replicator.lookAround();
-        transfer.settle(true);
+        replicator.checkFollowers();
+        transfer.advance(true);
         transfer.offer();
         if (changer.isFree() && !transfer.isUnderWay()) {
-            stores.improvement().ifPresent(this::append);
+            stores.nextMembership().ifPresent(this::append);
         }
     }
 
@@ -178,7 +178,7 @@ final class Leader extends Role {
     @Override
     void onProposed(Input.Proposed input) {
         if (transfer.pausesCommands() || core.disk().isFull()) {
-            core.tell(new Notice.ProposalsRefused(input.batch(), 0, transfer.refusal()));
+            core.emit(new Notice.ProposalsRefused(input.batch(), 0, transfer.refusal()));
             return;
         }
         List<byte[]> commands = input.commands();
@@ -191,10 +191,10 @@ final class Leader extends Role {
             taken += count;
         }
         if (taken > 0) {
-            core.tell(new Notice.Appended(input.batch(), firstIndex, core.currentTerm(), taken));
+            core.emit(new Notice.Appended(input.batch(), firstIndex, core.currentTerm(), taken));
         }
         if (taken < commands.size()) {
-            core.tell(new Notice.ProposalsRefused(input.batch(), taken, Notice.Refusal.OVERLOADED));
+            core.emit(new Notice.ProposalsRefused(input.batch(), taken, Notice.Refusal.OVERLOADED));
         }
     }
 
@@ -266,7 +266,7 @@ final class Leader extends Role {
         replicator.onMembershipCommitted();
         if (!log.membership().isVoter(core.self())) {
             sendHeartbeats();
-            transfer.bequeath();
+            transfer.transferAfterRemoval();
             core.becomeFollower(null);
         }
     }
@@ -277,10 +277,10 @@ final class Leader extends Role {
     }
 
     @Override
-    void onPieceLoaded(Input.PieceLoaded input) {
+    void onChunkLoaded(Input.ChunkLoaded input) {
         Progress follower = replicator.follower(input.load().follower());
         if (follower != null) {
-            replicator.feeder().onPieceLoaded(follower, input);
+            replicator.feeder().onChunkLoaded(follower, input);
         }
     }
 
@@ -317,7 +317,7 @@ final class Leader extends Role {
                 && core.settings().checkQuorum()
                 && commitment.hasCommittedInTerm()
                 && lease.holds(confirmed, round, core.nowNanos())) {
-            core.tell(new Notice.LeaseReady(input.read(), log.commitIndex(), lease.untilNanos(confirmed)));
+            core.emit(new Notice.LeaseReady(input.read(), log.commitIndex(), lease.untilNanos(confirmed)));
         } else {
             reads.add(core.self(), input.read());
         }
@@ -344,21 +344,21 @@ final class Leader extends Role {
 
     /** Starts one heartbeat round for all new reads, and sends all new entries to each follower together. */
     @Override
-    void settle() {
+    void flush() {
         if (commitment.hasCommittedInTerm() && reads.startRound(round + 1)) {
             heartbeat();
         }
         if (reads.isInRound()) {
             reads.takeConfirmed(confirmedRound()).forEach(this::answer);
         }
-        changer.settle();
-        transfer.settle(false);
+        changer.advancePending();
+        transfer.advance(false);
         replicator.replicate();
     }
 
     private void answer(ReadQueue.Waiting read) {
         if (read.reader().equals(core.self())) {
-            core.tell(new Notice.ReadReady(read.id(), read.index()));
+            core.emit(new Notice.ReadReady(read.id(), read.index()));
         } else {
             core.send(new ReadReply(core.currentTerm(), core.self(), read.reader(), read.id(), read.index()));
         }
@@ -371,7 +371,7 @@ final class Leader extends Role {
         return !reads.isInRound()
                 && !transfer.isUnderWay()
                 && changer.isIdle()
-                && stores.isSettled()
+                && stores.isIdle()
                 && replicator.followers().stream().noneMatch(Progress::isLeaving)
                 && followers.stream().allMatch(id -> replicator.matchIndex(id) == log.lastIndex())
                 && Quorum.highestReached(
@@ -429,8 +429,8 @@ final class Leader extends Role {
     }
 
     @Override
-    void onObjection(HeartbeatReply reply, Readiness readiness) {
-        transfer.candidates().onObjection(reply.from(), reply.round(), readiness);
+    void onNotReady(HeartbeatReply reply, Readiness readiness) {
+        transfer.candidates().onNotReady(reply.from(), reply.round(), readiness);
     }
 
     @Override
@@ -438,7 +438,7 @@ final class Leader extends Role {
         transfer.candidates().onGone(peer);
     }
 
-    boolean isHandingOver() {
+    boolean isTransferring() {
         return transfer.isUnderWay();
     }
 
@@ -449,7 +449,7 @@ final class Leader extends Role {
     boolean hasCaughtUp(NodeId id) {
         Progress follower = replicator.follower(id);
         return follower != null
-                && !follower.isForgetful()
+                && !follower.hasLostStore()
                 && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos()
                 && follower.hasCaughtUp(log.lastIndex(), core.nowNanos());
     }

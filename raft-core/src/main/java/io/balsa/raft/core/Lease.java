@@ -12,7 +12,7 @@ final class Lease {
 
     private final long nanos;
     private final long[] sentNanos;
-    private boolean given; // for a leadership transfer
+    private boolean revoked; // for a leadership transfer
 
     Lease(CoreOptions options) {
         nanos = options.leaseNanos();
@@ -25,8 +25,8 @@ final class Lease {
     }
 
     /** Gives up the lease for the rest of the term: the target of a transfer may be elected at any time from now on. */
-    void giveAway() {
-        given = true;
+    void revoke() {
+        revoked = true;
     }
 
     /**
@@ -37,7 +37,7 @@ final class Lease {
      */
     boolean holds(long confirmed, long latest, long nowNanos) {
         return nanos > 0
-                && !given
+                && !revoked
                 && confirmed > 0
                 && latest - confirmed < sentNanos.length
                 && nowNanos - untilNanos(confirmed) < 0;

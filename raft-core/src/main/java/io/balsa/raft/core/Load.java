@@ -18,6 +18,6 @@ public sealed interface Load {
      */
     record Entries(NodeId follower, long fromIndex, long toIndex, int maxBytes) implements Load {}
 
-    /** A byte range of a snapshot. Read it and step {@link Input.PieceLoaded}. */
-    record Piece(NodeId follower, SnapshotInfo snapshot, long offset, int length) implements Load {}
+    /** A byte range of a snapshot. Read it and step {@link Input.ChunkLoaded}. */
+    record Chunk(NodeId follower, SnapshotInfo snapshot, long offset, int length) implements Load {}
 }

@@ -29,7 +29,7 @@ final class MembershipChanger {
     private final Leader leader;
     private final List<Deferred> deferred = new ArrayList<>();
     private final List<PendingChange> waiting = new ArrayList<>(); // oldest first
-    private @Nullable PendingChange wanted; // its target or joint membership is appended
+    private @Nullable PendingChange committing; // its target or joint membership is appended
 
     MembershipChanger(RaftCore core, Leader leader) {
         this.core = core;
@@ -39,7 +39,7 @@ final class MembershipChanger {
 
     /** Whether a caller waits for a commit. */
     boolean isBusy() {
-        return wanted != null || (!waiting.isEmpty() && !isSettled());
+        return committing != null || (!waiting.isEmpty() && !isMembershipCommitted());
     }
 
     /** Whether every request is answered and every change is complete. */
@@ -49,10 +49,10 @@ final class MembershipChanger {
 
     /** Whether a change may be appended: the current membership and an entry of this term are both committed. */
     boolean isFree() {
-        return wanted == null && isSettled() && leader.hasCommittedInTerm();
+        return committing == null && isMembershipCommitted() && leader.hasCommittedInTerm();
     }
 
-    private boolean isSettled() {
+    private boolean isMembershipCommitted() {
         return !log.membership().isJoint() && log.membershipIndex() <= log.commitIndex();
     }
 
@@ -68,16 +68,16 @@ final class MembershipChanger {
             boolean mayWait = request.input.repeatable()
                     && deferred.size() < MAX_WAITING
                     && core.nowNanos() - request.deadlineNanos < 0;
-            if (mayWait && isPassing(e.reason())) {
+            if (mayWait && isTransient(e.reason())) {
                 deferred.add(request);
             } else {
-                core.tell(new Notice.ChangeRefused(request.input.request(), e.reason()));
+                core.emit(new Notice.ChangeRefused(request.input.request(), e.reason()));
             }
         }
     }
 
     /** Whether the refusal is transient, as just after an election or an interrupted attempt. */
-    private static boolean isPassing(ChangeRefusal reason) {
+    private static boolean isTransient(ChangeRefusal reason) {
         return reason == ChangeRefusal.CHANGE_IN_PROGRESS
                 || reason == ChangeRefusal.NOT_READY
                 || reason == ChangeRefusal.TRANSFER_IN_PROGRESS
@@ -120,13 +120,13 @@ final class MembershipChanger {
 
     /** "A leader must not append a new configuration entry until the previous one is committed", nor before a no-op is. */
     private void requireFree() throws ChangedMembership.Impossible {
-        if (wanted != null || !isSettled()) {
+        if (committing != null || !isMembershipCommitted()) {
             throw new ChangedMembership.Impossible(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
         if (!leader.hasCommittedInTerm()) {
             throw new ChangedMembership.Impossible(ChangeRefusal.NOT_READY);
         }
-        if (leader.isHandingOver()) {
+        if (leader.isTransferring()) {
             throw new ChangedMembership.Impossible(ChangeRefusal.TRANSFER_IN_PROGRESS);
         }
     }
@@ -136,7 +136,7 @@ final class MembershipChanger {
         int intact = 0;
         for (NodeId id : target.voters()) {
             Progress follower = leader.follower(id);
-            intact += follower == null || !follower.isForgetful() ? 1 : 0;
+            intact += follower == null || !follower.hasLostStore() ? 1 : 0;
         }
         return 2 * intact > target.voters().size();
     }
@@ -192,7 +192,7 @@ final class MembershipChanger {
                     .findFirst()
                     .orElse(waiting.get(0));
             waiting.remove(oldest);
-            core.tell(new Notice.ChangeUnknown(oldest.input.request()));
+            core.emit(new Notice.ChangeUnknown(oldest.input.request()));
         }
         waiting.add(accepted);
     }
@@ -206,14 +206,14 @@ final class MembershipChanger {
             refuse(change, ChangeRefusal.SUPERSEDED);
             return true;
         }
-        boolean ready = !leader.isHandingOver() && change.awaited.stream().allMatch(leader::hasCaughtUp);
+        boolean ready = !leader.isTransferring() && change.awaited.stream().allMatch(leader::hasCaughtUp);
         if (ready && target.equals(log.membership())) {
             if (isConfirmed(change)) {
                 done(change.input);
                 return true;
             }
         } else if (ready && hasQuorum(target)) {
-            wanted = change;
+            committing = change;
             leader.append(leader.withKnownStores(ChangedMembership.stepTowards(target, log.membership())));
             return true;
         }
@@ -242,9 +242,9 @@ final class MembershipChanger {
         }
         if (log.membership().isJoint()) {
             leader.append(ChangedMembership.afterJoint(log.membership()));
-        } else if (wanted != null) {
-            finish(wanted);
-            wanted = null;
+        } else if (committing != null) {
+            finish(committing);
+            committing = null;
         }
     }
 
@@ -260,7 +260,7 @@ final class MembershipChanger {
     }
 
     /** Advances the waiting changes, oldest first, and retries the deferred ones. */
-    void settle() {
+    void advancePending() {
         for (int i = 0; i < waiting.size() && isFree(); i++) {
             if (advance(waiting.get(i))) {
                 waiting.remove(i--);
@@ -274,11 +274,11 @@ final class MembershipChanger {
     }
 
     private void done(Input.ChangeRequested input) {
-        core.tell(new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex()));
+        core.emit(new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex()));
     }
 
     private void refuse(PendingChange change, ChangeRefusal reason) {
-        core.tell(new Notice.ChangeRefused(change.input.request(), reason));
+        core.emit(new Notice.ChangeRefused(change.input.request(), reason));
     }
 
     /** The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests expire with a heartbeat. */
@@ -292,20 +292,20 @@ final class MembershipChanger {
 
     /** Answers all requests when the leader steps down. One that has appended nothing is safe to retry elsewhere. */
     void end() {
-        if (wanted != null) {
-            core.tell(new Notice.ChangeUnknown(wanted.input.request()));
-            wanted = null;
+        if (committing != null) {
+            core.emit(new Notice.ChangeUnknown(committing.input.request()));
+            committing = null;
         }
         for (PendingChange change : waiting) {
             if (change.appended) {
-                core.tell(new Notice.ChangeUnknown(change.input.request()));
+                core.emit(new Notice.ChangeUnknown(change.input.request()));
             } else {
                 refuse(change, ChangeRefusal.NOT_LEADER);
             }
         }
         waiting.clear();
         deferred.forEach(
-                request -> core.tell(new Notice.ChangeRefused(request.input.request(), ChangeRefusal.NOT_LEADER)));
+                request -> core.emit(new Notice.ChangeRefused(request.input.request(), ChangeRefusal.NOT_LEADER)));
         deferred.clear();
     }
 }

@@ -30,7 +30,7 @@ final class Outbox {
         loads.add(load);
     }
 
-    void tell(Notice notice) {
+    void emit(Notice notice) {
         notices.add(notice);
     }
 

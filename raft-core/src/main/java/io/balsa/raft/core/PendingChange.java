@@ -46,7 +46,7 @@ final class PendingChange {
     Membership target(RaftLog log) throws ChangedMembership.Impossible {
         if (targetIndex != log.membershipIndex()) {
             if (input.change().expectedIndex().isPresent()) {
-                ChangedMembership.requireSameButForStores(base, log.membership());
+                ChangedMembership.requireSameExceptStores(base, log.membership());
             }
             target = ChangedMembership.rebased(base, requested, awaited, log.membership());
             targetIndex = log.membershipIndex();

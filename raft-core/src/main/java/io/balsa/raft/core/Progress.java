@@ -46,8 +46,8 @@ final class Progress {
     private long storeId; // 0 until the follower reports it
     private long formerStoreId; // before it was removed and added again; 0 if there is none
     private long storeHeardInRound; // the leader's heartbeat round at the last reply from that store
-    private boolean forgetful; // its store differs from the one in the membership
-    private boolean silenceTold;
+    private boolean lostStore; // its store differs from the one in the membership
+    private boolean silenceReported;
     private boolean leaving;
     private boolean leavingTimed;
     private long leavesAtNanos;
@@ -111,7 +111,7 @@ final class Progress {
 
     void heard(long nowNanos) {
         lastHeardNanos = nowNanos;
-        lastCountedNanos = forgetful ? lastCountedNanos : nowNanos;
+        lastCountedNanos = lostStore ? lastCountedNanos : nowNanos;
     }
 
     /** The time of the last reply that counts for CheckQuorum. Replies after a lost store do not. */
@@ -130,20 +130,20 @@ final class Progress {
      *
      * @param answeredRound the heartbeat round that the reply acknowledges; 0 for other replies
      */
-    boolean isOfPresentStore(long store, long answeredRound) {
+    boolean isFromCurrentStore(long store, long answeredRound) {
         boolean isFirst = storeId == 0 && store != formerStoreId;
         return store == 0 || isFirst || store == storeId || answeredRound > storeHeardInRound;
     }
 
     /**
-     * Records a reply from the follower's {@linkplain #isOfPresentStore current} store.
+     * Records a reply from the follower's {@linkplain #isFromCurrentStore current} store.
      *
      * @param store the store id in the reply; 0 if absent
      * @param known the store id in the membership; 0 if absent
      * @param latestRound the leader's latest heartbeat round
      * @return whether this reply reveals that the follower has lost its store
      */
-    boolean answersFrom(long store, long known, long latestRound) {
+    boolean recordStore(long store, long known, long latestRound) {
         storeHeardInRound = latestRound;
         if (store == 0 || store == storeId) {
             return false;
@@ -158,7 +158,7 @@ final class Progress {
             probeFrom(1);
         }
         storeId = store;
-        forgetful = another;
+        lostStore = another;
         return another;
     }
 
@@ -168,13 +168,13 @@ final class Progress {
     }
 
     /** Whether the follower has lost its recorded store, so that its votes and acknowledgements must not count. */
-    boolean isForgetful() {
-        return forgetful;
+    boolean hasLostStore() {
+        return lostStore;
     }
 
     /** Compares the follower's store with the one that a new membership records. */
-    void isKnownAs(long known) {
-        forgetful = known != 0 && storeId != 0 && known != storeId;
+    void compareStoreWith(long known) {
+        lostStore = known != 0 && storeId != 0 && known != storeId;
     }
 
     /** Whether the follower could vote without delaying commits. */
@@ -190,12 +190,12 @@ final class Progress {
 
     // --- silence and removal ---
 
-    boolean isSilenceTold() {
-        return silenceTold;
+    boolean isSilenceReported() {
+        return silenceReported;
     }
 
-    void silenceTold(boolean told) {
-        silenceTold = told;
+    void silenceReported(boolean reported) {
+        silenceReported = reported;
     }
 
     /** Marks the follower as removed. Replication continues, so that it learns of the removal. */
@@ -222,7 +222,7 @@ final class Progress {
     }
 
     /** Replaces the progress of a node that was removed. Late replies from the store that it had then must not count. */
-    void succeed(Progress former, long latestRound) {
+    void replace(Progress former, long latestRound) {
         formerStoreId = former.storeId == 0 ? former.formerStoreId : former.storeId;
         storeHeardInRound = latestRound;
     }
@@ -336,7 +336,7 @@ final class Progress {
      *
      * @return whether pipelined entries are unacknowledged, and so may be lost too
      */
-    boolean answersNothing() {
+    boolean onReplicationIdle() {
         awaitsProbe = false;
         if (loadFailed) {
             awaitsLoad = false;
@@ -360,7 +360,7 @@ final class Progress {
 
     /** Whether the follower is still gaining on the log after a snapshot, so that its entries should be retained. */
     boolean isRejoining(long lastIndex, long nowNanos, long patienceNanos) {
-        if (rejoining != null && !rejoining.comesCloser(lastIndex - matchIndex, nowNanos, patienceNanos)) {
+        if (rejoining != null && !rejoining.isGaining(lastIndex - matchIndex, nowNanos, patienceNanos)) {
             rejoining = null;
         }
         return rejoining != null;

@@ -88,7 +88,7 @@ public final class RaftCore implements Input.Handler {
     public void resume(long appliedIndex, long commitTerm) {
         log.commitTo(appliedIndex);
         if (commitTerm > currentTerm()) {
-            remember(new HardState(commitTerm, Optional.empty()));
+            setHardState(new HardState(commitTerm, Optional.empty()));
         }
     }
 
@@ -101,14 +101,14 @@ public final class RaftCore implements Input.Handler {
      */
     public void step(Input input) {
         input.dispatch(this);
-        successors.look();
+        successors.update();
         announcements.update();
         assert invariants.hold();
     }
 
     /** Whether {@link #takeReady} has any work to return. */
     public boolean hasReady() {
-        role.settle();
+        role.flush();
         snapshots.compact(role);
         return hardStateUnwritten
                 || log.hasUnwritten()
@@ -120,7 +120,7 @@ public final class RaftCore implements Input.Handler {
 
     /** Takes the pending work. Each item is returned only once. */
     public Ready takeReady() {
-        role.settle();
+        role.flush();
         snapshots.compact(role);
         long number = ++lastNumber;
         Optional<HardState> toWrite = hardStateUnwritten ? Optional.of(hardState) : Optional.empty();
@@ -136,7 +136,7 @@ public final class RaftCore implements Input.Handler {
                 log.takeCommitted(),
                 outbox.takeNotices(),
                 new Ready.Standing(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
-        disk.given(ready, nowNanos);
+        disk.onReadyTaken(ready, nowNanos);
         evictIfHosted();
         return ready;
     }
@@ -223,7 +223,7 @@ public final class RaftCore implements Input.Handler {
 
     /** Whether the log lost entries that no leader has replaced yet, so that this server takes no part in elections. */
     public boolean isUnderRepair() {
-        return log.isMending();
+        return log.isUnderRepair();
     }
 
     /** Whether this {@link PreVoteReply#removedAt} proves that this server has been removed. */
@@ -255,7 +255,7 @@ public final class RaftCore implements Input.Handler {
     public boolean canQuiesce(Set<NodeId> followers) {
         return log.commitIndex() == log.lastIndex()
                 && log.durableIndex() == log.lastIndex()
-                && !log.isMending()
+                && !log.isUnderRepair()
                 && disk.isIdle()
                 && role.canQuiesce(followers);
     }
@@ -330,8 +330,8 @@ public final class RaftCore implements Input.Handler {
     }
 
     @Override
-    public void onRoomChanged(Input.RoomChanged input) {
-        disk.room(input.hasRoom());
+    public void onDiskSpaceChanged(Input.DiskSpaceChanged input) {
+        disk.onDiskSpace(input.hasSpace());
     }
 
     @Override
@@ -350,14 +350,14 @@ public final class RaftCore implements Input.Handler {
     }
 
     @Override
-    public void onPieceLoaded(Input.PieceLoaded input) {
-        role.onPieceLoaded(input);
+    public void onChunkLoaded(Input.ChunkLoaded input) {
+        role.onChunkLoaded(input);
     }
 
     @Override
-    public void onPieceStored(Input.PieceStored input) {
-        snapshots.onPieceStored();
-        role.onPieceStored(input);
+    public void onChunkStored(Input.ChunkStored input) {
+        snapshots.onChunkStored();
+        role.onChunkStored(input);
     }
 
     @Override
@@ -400,7 +400,7 @@ public final class RaftCore implements Input.Handler {
         }
         boolean aboutAnotherTerm = message instanceof PreVote || message instanceof PreVoteReply;
         if (message.term() < currentTerm() && !aboutAnotherTerm) {
-            message.dispatch(new StaleMessageAnswer(this));
+            message.dispatch(new StaleMessageHandler(this));
             return;
         }
         if (message.term() > currentTerm() && !(message instanceof PreVote)) {
@@ -408,13 +408,13 @@ public final class RaftCore implements Input.Handler {
                 return;
             }
             // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower."
-            long deadlineNanos = candidacy.unhurried(role.deadlineAfterStepDown());
-            remember(new HardState(message.term(), Optional.empty()));
+            long deadlineNanos = candidacy.regularDeadline(role.deadlineAfterStepDown());
+            setHardState(new HardState(message.term(), Optional.empty()));
             become(new Follower(this, null, deadlineNanos));
         }
         message.dispatch(role);
         if (input.readiness() != Readiness.READY && message instanceof HeartbeatReply reply) {
-            role.onObjection(reply, input.readiness());
+            role.onNotReady(reply, input.readiness());
         }
     }
 
@@ -449,8 +449,8 @@ public final class RaftCore implements Input.Handler {
         outbox.send(message);
     }
 
-    void tell(Notice notice) {
-        outbox.tell(notice);
+    void emit(Notice notice) {
+        outbox.emit(notice);
     }
 
     /** The id of the store that holds this server's votes and entries. */
@@ -492,7 +492,7 @@ public final class RaftCore implements Input.Handler {
      * With {@code transfer}, the leader has requested the election (section 3.10).
      */
     void becomeCandidate(boolean transfer) {
-        remember(new HardState(currentTerm() + 1, Optional.of(self)));
+        setHardState(new HardState(currentTerm() + 1, Optional.of(self)));
         become(new Candidate(this, transfer));
     }
 
@@ -500,7 +500,7 @@ public final class RaftCore implements Input.Handler {
     void vote(NodeId candidate) {
         assert votedFor().isEmpty() || votedFor().get().equals(candidate) : "votes twice in term " + currentTerm();
         if (votedFor().isEmpty()) {
-            remember(new HardState(currentTerm(), Optional.of(candidate)));
+            setHardState(new HardState(currentTerm(), Optional.of(candidate)));
         }
     }
 
@@ -510,9 +510,9 @@ public final class RaftCore implements Input.Handler {
         role.begin();
     }
 
-    private void remember(HardState next) {
+    private void setHardState(HardState next) {
         hardState = next;
         hardStateUnwritten = true;
-        candidacy.calmDown(); // an election is under way
+        candidacy.cancelPendingCampaign(); // an election is under way
     }
 }

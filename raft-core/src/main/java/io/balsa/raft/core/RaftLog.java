@@ -35,7 +35,7 @@ final class RaftLog {
     private long durableIndex;
     private long commitIndex;
     private long handedOutIndex;
-    private LogPosition promised; // the log's end before corruption, until it is repaired; otherwise ZERO
+    private LogPosition repairTarget; // the log's end before corruption, until it is repaired; otherwise ZERO
     private boolean repairEndUnwritten;
 
     RaftLog(StoredState stored, long recentBytes) {
@@ -44,12 +44,12 @@ final class RaftLog {
         memberships = new MembershipHistory(stored);
         durableIndex = stored.last().index();
         snapshot = stored.snapshot();
-        promised = stored.promised();
+        repairTarget = stored.promised();
         // "commitIndex … initialized to 0" (figure 3.1), but entries covered by a snapshot are known to be committed.
         commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
         restorableIndex = commitIndex;
         handedOutIndex = commitIndex;
-        regain();
+        endRepairIfCaughtUp();
     }
 
     // --- queries ---
@@ -80,18 +80,18 @@ final class RaftLog {
      * that is committed or that it counts on, so the repair ends for good once the log is as up-to-date as it was
      * before (section 3.6.1).
      */
-    boolean isMending() {
-        return !promised.equals(LogPosition.ZERO);
+    boolean isUnderRepair() {
+        return !repairTarget.equals(LogPosition.ZERO);
     }
 
     /** Whether the storage could not tell how far the log reached, so that any entry of the promised term may be lost. */
     boolean isLossUnbounded() {
-        return promised.index() == Long.MAX_VALUE;
+        return repairTarget.index() == Long.MAX_VALUE;
     }
 
     /** Ends a repair of unknown extent: see {@link RepairBound}. */
     void finishRepair() {
-        promised = LogPosition.ZERO;
+        repairTarget = LogPosition.ZERO;
         repairEndUnwritten = true;
     }
 
@@ -105,9 +105,9 @@ final class RaftLog {
         return ended;
     }
 
-    private void regain() {
-        if (last().isAtLeastAsUpToDateAs(promised)) {
-            promised = LogPosition.ZERO;
+    private void endRepairIfCaughtUp() {
+        if (last().isAtLeastAsUpToDateAs(repairTarget)) {
+            repairTarget = LogPosition.ZERO;
         }
     }
 
@@ -190,7 +190,7 @@ final class RaftLog {
         recent.append(run);
         memberships.append(run);
         unwritten.add(run);
-        regain();
+        endRepairIfCaughtUp();
     }
 
     /**
@@ -334,7 +334,7 @@ final class RaftLog {
         durableIndex = received.index();
         commitIndex = received.index();
         handedOutIndex = commitIndex;
-        regain();
+        endRepairIfCaughtUp();
     }
 
     /** Whether a snapshot installation is not yet durable. */

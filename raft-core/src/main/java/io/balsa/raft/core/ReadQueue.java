@@ -72,7 +72,7 @@ final class ReadQueue {
         arrived.addAll(inRound);
         for (Waiting read : arrived) {
             if (read.reader.equals(core.self())) {
-                core.tell(new Notice.ReadFailed(read.id, Notice.Refusal.NOT_LEADER));
+                core.emit(new Notice.ReadFailed(read.id, Notice.Refusal.NOT_LEADER));
             }
         }
         arrived.clear();

@@ -19,7 +19,7 @@ import java.util.Optional;
  *   <li>only then send {@code messagesAfterSync} and step {@link Input.Persisted}. If several Readies share a sync, it
  *       must drop acknowledgements of entries that a later one overwrites, and messages with a term below that of the
  *       last hard state;
- *   <li>perform {@code loads}, and answer each with {@link Input.Loaded} or {@link Input.PieceLoaded};
+ *   <li>perform {@code loads}, and answer each with {@link Input.Loaded} or {@link Input.ChunkLoaded};
  *   <li>carry out {@code snapshots}. An installation is written before the entries and synced with them;
  *   <li>apply the committed entries, at its own pace;
  *   <li>deliver {@code notices}.

@@ -6,15 +6,15 @@ package io.balsa.raft.core;
  */
 final class Rejoining {
 
-    private long leastLag = Long.MAX_VALUE;
-    private long closerNanos;
+    private long minLag = Long.MAX_VALUE;
+    private long lastGainNanos;
 
     /** Whether the lag has reached a new minimum within the last {@code patienceNanos}. */
-    boolean comesCloser(long lag, long nowNanos, long patienceNanos) {
-        if (lag < leastLag) {
-            leastLag = lag;
-            closerNanos = nowNanos;
+    boolean isGaining(long lag, long nowNanos, long patienceNanos) {
+        if (lag < minLag) {
+            minLag = lag;
+            lastGainNanos = nowNanos;
         }
-        return nowNanos - closerNanos < patienceNanos;
+        return nowNanos - lastGainNanos < patienceNanos;
     }
 }

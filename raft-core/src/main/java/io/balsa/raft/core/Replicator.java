@@ -46,7 +46,7 @@ final class Replicator {
         for (Member member : membership.members().values()) {
             if (!member.id().equals(core.self())) {
                 Progress follower = followers.computeIfAbsent(member.id(), this::newcomer);
-                (follower.isLeaving() ? readmit(follower) : follower).isKnownAs(member.storeId());
+                (follower.isLeaving() ? readmit(follower) : follower).compareStoreWith(member.storeId());
             }
         }
         for (Progress follower : followers.values()) {
@@ -59,7 +59,7 @@ final class Replicator {
     /** A removed node may have deleted its store, so nothing that it acknowledged counts when it is added again. */
     private Progress readmit(Progress former) {
         Progress follower = newcomer(former.id());
-        follower.succeed(former, latestRound);
+        follower.replace(former, latestRound);
         followers.put(former.id(), follower);
         return follower;
     }
@@ -89,17 +89,17 @@ final class Replicator {
     }
 
     long matchIndex(NodeId id) {
-        Progress follower = counting(id);
+        Progress follower = intactFollower(id);
         return follower == null ? 0 : follower.matchIndex();
     }
 
     long leaseRound(NodeId id) {
-        Progress follower = counting(id);
+        Progress follower = intactFollower(id);
         return follower == null ? 0 : follower.leaseRound();
     }
 
     long confirmedRound(NodeId id) {
-        Progress follower = counting(id);
+        Progress follower = intactFollower(id);
         return follower == null ? 0 : follower.confirmedRound();
     }
 
@@ -112,22 +112,22 @@ final class Replicator {
     }
 
     /** The follower, or null if it is unknown or has lost its store. */
-    private @Nullable Progress counting(NodeId id) {
+    private @Nullable Progress intactFollower(NodeId id) {
         Progress follower = followers.get(id);
-        return follower == null || follower.isForgetful() ? null : follower;
+        return follower == null || follower.hasLostStore() ? null : follower;
     }
 
     /** Sends each follower the entries or snapshot chunk that it lacks, as far as flow control allows. */
     void replicate() {
         for (Progress follower : followers.values()) {
-            while (!follower.isPaused(window()) && hasNewsFor(follower)) {
+            while (!follower.isPaused(window()) && hasMessageFor(follower)) {
                 sendNext(follower);
             }
             feeder.feed(follower);
         }
     }
 
-    private boolean hasNewsFor(Progress follower) {
+    private boolean hasMessageFor(Progress follower) {
         return follower.nextIndex() <= log.lastIndex() || follower.mode() == Progress.Mode.PROBE;
     }
 
@@ -197,7 +197,7 @@ final class Replicator {
     }
 
     void onAccepted(AppendEntriesAccepted reply) {
-        Progress follower = answered(reply.from(), reply.storeId(), 0);
+        Progress follower = recordReply(reply.from(), reply.storeId(), 0);
         if (follower == null || reply.matchIndex() > log.lastIndex()) {
             return;
         }
@@ -229,14 +229,14 @@ final class Replicator {
      * after them. The follower rejects it if they were lost, which restarts replication.
      */
     void onHeartbeatReply(HeartbeatReply reply) {
-        Progress follower = answered(reply.from(), reply.storeId(), reply.round());
+        Progress follower = recordReply(reply.from(), reply.storeId(), reply.round());
         if (follower == null) {
             return;
         }
         follower.confirm(reply.round(), reply.boundNanos() >= core.settings().electionTimeoutNanos());
         follower.observe(log.lastIndex(), core.nowNanos());
         boolean longQuiet = core.nowNanos() - follower.lastExchangeNanos() >= core.heartbeatIntervalNanos();
-        if (longQuiet && follower.answersNothing()) {
+        if (longQuiet && follower.onReplicationIdle()) {
             if (log.covers(follower.nextIndex() - 1)) {
                 send(follower, List.of());
             } else {
@@ -253,14 +253,14 @@ final class Replicator {
     }
 
     /** Records a reply and returns its sender's progress; null if the sender is unknown or the store is outdated. */
-    private @Nullable Progress answered(NodeId id, long storeId, long answeredRound) {
+    private @Nullable Progress recordReply(NodeId id, long storeId, long answeredRound) {
         Progress follower = followers.get(id);
-        if (follower == null || !follower.isOfPresentStore(storeId, answeredRound)) {
+        if (follower == null || !follower.isFromCurrentStore(storeId, answeredRound)) {
             return null;
         }
         long known = log.membership().storeOf(id);
-        if (follower.answersFrom(storeId, known, latestRound)) {
-            core.tell(new Notice.StoreLost(id, known, storeId));
+        if (follower.recordStore(storeId, known, latestRound)) {
+            core.emit(new Notice.StoreLost(id, known, storeId));
         }
         follower.heard(core.nowNanos());
         return follower;
@@ -278,14 +278,14 @@ final class Replicator {
     /**
      * Drops removed followers whose time is up, and reports followers that have fallen silent or are responding again.
      */
-    void lookAround() {
+    void checkFollowers() {
         followers.values().removeIf(follower -> follower.hasLeft(core.nowNanos()));
         for (Progress follower : followers.values()) {
             long silence = core.nowNanos() - follower.lastHeardNanos();
             boolean silent = silence >= core.settings().options().silenceNanos();
-            if (silent != follower.isSilenceTold() && !follower.isLeaving()) {
-                follower.silenceTold(silent);
-                core.tell(new Notice.PeerSilence(follower.id(), silent, silence));
+            if (silent != follower.isSilenceReported() && !follower.isLeaving()) {
+                follower.silenceReported(silent);
+                core.emit(new Notice.PeerSilence(follower.id(), silent, silence));
             }
         }
     }

@@ -67,7 +67,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     void end() {}
 
     /** Does the work that is batched across inputs. Called before a Ready is taken. */
-    void settle() {}
+    void flush() {}
 
     /** The election deadline to use if a higher term turns this server into a follower. */
     long deadlineAfterStepDown() {
@@ -91,11 +91,11 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     void onHostContact(NodeId peer, long nanos) {}
 
     void onProposed(Input.Proposed input) {
-        core.tell(new Notice.ProposalsRefused(input.batch(), 0, Notice.Refusal.NOT_LEADER));
+        core.emit(new Notice.ProposalsRefused(input.batch(), 0, Notice.Refusal.NOT_LEADER));
     }
 
     void onReadRequested(Input.ReadRequested input) {
-        core.tell(new Notice.ReadFailed(input.read(), Notice.Refusal.NOT_LEADER));
+        core.emit(new Notice.ReadFailed(input.read(), Notice.Refusal.NOT_LEADER));
     }
 
     void onPersisted(long number) {}
@@ -106,24 +106,24 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     void onPeerGone(NodeId peer) {}
 
-    void onPieceLoaded(Input.PieceLoaded input) {}
+    void onChunkLoaded(Input.ChunkLoaded input) {}
 
     /** Called when a snapshot chunk is stored, so that it can be acknowledged. */
-    void onPieceStored(Input.PieceStored input) {}
+    void onChunkStored(Input.ChunkStored input) {}
 
     /** Called when a snapshot is complete, after the log has installed it if necessary. */
     void onSnapshotReceived(SnapshotInfo snapshot) {}
 
     void onChangeRequested(Input.ChangeRequested input) {
-        core.tell(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
+        core.emit(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
     }
 
     void onTransferRequested(Input.TransferRequested input) {
-        core.tell(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
+        core.emit(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
     }
 
     /** The sender of this reply is not ready to lead. */
-    void onObjection(HeartbeatReply reply, Readiness readiness) {}
+    void onNotReady(HeartbeatReply reply, Readiness readiness) {}
 
     List<PeerProgress> followerProgress() {
         return List.of();
@@ -144,7 +144,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     public void onPreVote(PreVote request) {
         boolean granted = request.term() >= core.currentTerm()
                 && request.last().isAtLeastAsUpToDateAs(log.last())
-                && !log.isMending()
+                && !log.isUnderRepair()
                 && !hearsLeader()
                 && !core.candidacy().isBoundByLease();
         core.send(new PreVoteReply(
@@ -159,7 +159,8 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     public void onRequestVote(RequestVote request) {
         boolean free = core.votedFor().map(request.from()::equals).orElse(true);
         boolean bound = core.candidacy().isBoundByLease() && !request.transfer();
-        boolean granted = free && !bound && !log.isMending() && request.last().isAtLeastAsUpToDateAs(log.last());
+        boolean granted =
+                free && !bound && !log.isUnderRepair() && request.last().isAtLeastAsUpToDateAs(log.last());
         if (granted) {
             core.vote(request.from());
             onVoteGranted();

@@ -26,24 +26,24 @@ final class SnapshotFeeder {
         if (transfer == null || !transfer.isDue(core.nowNanos())) {
             return;
         }
-        int length = transfer.nextLength(core.settings().options().pieceBytes());
+        int length = transfer.nextLength(core.settings().options().chunkBytes());
         if (length == 0) {
             send(follower, transfer, SnapshotBytes.NONE);
         } else {
-            transfer.awaitPiece();
-            core.outbox().load(new Load.Piece(follower.id(), transfer.snapshot(), transfer.offset(), length));
+            transfer.awaitChunk();
+            core.outbox().load(new Load.Chunk(follower.id(), transfer.snapshot(), transfer.offset(), length));
         }
     }
 
-    void onPieceLoaded(Progress follower, Input.PieceLoaded input) {
+    void onChunkLoaded(Progress follower, Input.ChunkLoaded input) {
         SnapshotTransfer transfer = follower.transfer();
-        Load.Piece load = input.load();
-        if (transfer == null || !transfer.awaitsPiece() || !transfer.snapshot().equals(load.snapshot())) {
+        Load.Chunk load = input.load();
+        if (transfer == null || !transfer.awaitsChunk() || !transfer.snapshot().equals(load.snapshot())) {
             return;
         }
         if (transfer.offset() != load.offset()) {
             // A reply moved the offset during the load, because it was late or the follower lost its partial copy.
-            transfer.pieceUnwanted();
+            transfer.discardChunk();
             return;
         }
         if (input.data().isPresent()) {
@@ -53,7 +53,7 @@ final class SnapshotFeeder {
         // The snapshot was replaced by a newer one, or is unreadable for now.
         SnapshotInfo newest = log.snapshot().orElseThrow();
         if (newest.equals(transfer.snapshot())) {
-            transfer.pieceFailed(core.nowNanos() + core.settings().electionTimeoutNanos());
+            transfer.chunkFailed(core.nowNanos() + core.settings().electionTimeoutNanos());
         } else {
             follower.becomeSnapshot(newest, core.nowNanos());
         }
@@ -79,7 +79,7 @@ final class SnapshotFeeder {
         long earliest = deadlineNanos;
         for (Progress follower : followers) {
             SnapshotTransfer transfer = follower.transfer();
-            if (transfer != null && !transfer.awaitsPiece() && transfer.dueNanos() - earliest < 0) {
+            if (transfer != null && !transfer.awaitsChunk() && transfer.dueNanos() - earliest < 0) {
                 earliest = transfer.dueNanos();
             }
         }

@@ -12,7 +12,7 @@ final class SnapshotTransfer {
     private final SnapshotInfo snapshot;
     private long offset; // the bytes that the follower has
     private boolean asked;
-    private boolean awaitsPiece; // the storage is reading the chunk
+    private boolean awaitsChunk; // the storage is reading the chunk
     private long dueNanos; // when to send the next chunk, or resend the last
     private long advancedNanos;
     private long earliestNanos; // the rate limit allows no chunk before this time
@@ -34,16 +34,16 @@ final class SnapshotTransfer {
     }
 
     /** The length of the next chunk; 0 until the follower has reported its offset. */
-    int nextLength(int pieceBytes) {
-        return asked ? (int) Math.min(pieceBytes, snapshot.sizeBytes() - offset) : 0;
+    int nextLength(int chunkBytes) {
+        return asked ? (int) Math.min(chunkBytes, snapshot.sizeBytes() - offset) : 0;
     }
 
     boolean isDue(long nowNanos) {
-        return !awaitsPiece && nowNanos - dueNanos >= 0;
+        return !awaitsChunk && nowNanos - dueNanos >= 0;
     }
 
-    boolean awaitsPiece() {
-        return awaitsPiece;
+    boolean awaitsChunk() {
+        return awaitsChunk;
     }
 
     /** When the next chunk is due, unless one is being read. */
@@ -56,19 +56,19 @@ final class SnapshotTransfer {
         return advancedNanos;
     }
 
-    void awaitPiece() {
-        awaitsPiece = true;
+    void awaitChunk() {
+        awaitsChunk = true;
     }
 
     /** Schedules a retry of a chunk that could not be read. */
-    void pieceFailed(long againNanos) {
-        awaitsPiece = false;
+    void chunkFailed(long againNanos) {
+        awaitsChunk = false;
         dueNanos = againNanos;
     }
 
     /** Discards a loaded chunk whose offset is outdated, without delaying the next one. */
-    void pieceUnwanted() {
-        awaitsPiece = false;
+    void discardChunk() {
+        awaitsChunk = false;
     }
 
     /**
@@ -77,7 +77,7 @@ final class SnapshotTransfer {
      * @param costNanos the time that its bytes take at the rate limit
      */
     void sent(long nowNanos, long costNanos, long lostAfterNanos) {
-        awaitsPiece = false;
+        awaitsChunk = false;
         earliestNanos = nowNanos + costNanos;
         dueNanos = nowNanos + Math.max(costNanos, lostAfterNanos);
     }
@@ -87,10 +87,10 @@ final class SnapshotTransfer {
         if (bytes > offset) {
             advancedNanos = nowNanos;
         }
-        boolean isNews = !asked || bytes != offset; // false for a duplicate reply
+        boolean changed = !asked || bytes != offset; // false for a duplicate reply
         asked = true;
         offset = Math.min(bytes, snapshot.sizeBytes());
-        if (isNews && offset < snapshot.sizeBytes()) {
+        if (changed && offset < snapshot.sizeBytes()) {
             dueNanos = earliestNanos;
         }
     }

@@ -9,9 +9,9 @@ final class Snapshots {
 
     private final RaftLog log;
     private long trailingEntries;
-    private Optional<InstallSnapshot> piece = Optional.empty();
+    private Optional<InstallSnapshot> chunk = Optional.empty();
     private boolean storing;
-    private long damagedIndex; // the log may be unreadable up to here
+    private long urgentIndex; // the log may be unreadable up to here
 
     Snapshots(RaftLog log, long trailingEntries) {
         this.log = log;
@@ -22,14 +22,14 @@ final class Snapshots {
      * Stores one chunk at a time and drops others, which the leader resends. Chunks are also dropped during an
      * installation: on a stalled disk, newer snapshots could displace the one that is waiting to be installed.
      */
-    void store(InstallSnapshot part) {
+    void store(InstallSnapshot received) {
         if (!storing && !log.isInstalling()) {
             storing = true;
-            piece = Optional.of(part);
+            chunk = Optional.of(received);
         }
     }
 
-    void onPieceStored() {
+    void onChunkStored() {
         storing = false;
     }
 
@@ -47,13 +47,13 @@ final class Snapshots {
 
     void onTaken(Input.SnapshotTaken input) {
         trailingEntries = input.trailingEntries();
-        damagedIndex = Math.max(damagedIndex, input.damagedIndex());
+        urgentIndex = Math.max(urgentIndex, input.urgentIndex());
         log.snapshotTaken(input.snapshot());
     }
 
     /** Compacts the entries that a snapshot covers, except readable ones that are retained for followers. */
     void compact(Role role) {
-        long covered = Math.max(log.restorableIndex() - trailingEntries, Math.min(log.restorableIndex(), damagedIndex));
+        long covered = Math.max(log.restorableIndex() - trailingEntries, Math.min(log.restorableIndex(), urgentIndex));
         if (covered > log.baseIndex()) {
             log.compactTo(role.compactableTo(covered));
         }
@@ -61,26 +61,26 @@ final class Snapshots {
 
     /** Compacts through the newest snapshot once, as after corruption. */
     void dropTrailing() {
-        damagedIndex = Math.max(damagedIndex, log.restorableIndex());
+        urgentIndex = Math.max(urgentIndex, log.restorableIndex());
     }
 
     /** Entries up to this index should go soon: they are corrupt, or the shared log needs their space. */
     long urgentIndex() {
-        return damagedIndex;
+        return urgentIndex;
     }
 
     boolean isEmpty() {
-        return piece.isEmpty();
+        return chunk.isEmpty();
     }
 
     /** Takes the snapshot work for the next Ready. */
     SnapshotWork takeWork(long number) {
-        Optional<InstallSnapshot> part = piece;
-        piece = Optional.empty();
+        Optional<InstallSnapshot> received = chunk;
+        chunk = Optional.empty();
         Optional<SnapshotInfo> install = log.takeUninstalled(number);
         long compactTo = log.takeUncompacted();
-        return part.isEmpty() && install.isEmpty() && compactTo == 0
+        return received.isEmpty() && install.isEmpty() && compactTo == 0
                 ? SnapshotWork.NONE
-                : new SnapshotWork(part, install, compactTo);
+                : new SnapshotWork(received, install, compactTo);
     }
 }

@@ -23,25 +23,25 @@ final class SuccessorWatch {
     }
 
     /** Answers the waiting requests if a leader is known or their deadline has passed. */
-    void look() {
+    void update() {
         if (waiting.isEmpty()) {
             return;
         }
         Optional<NodeId> leader = core.leader();
         if (leader.isPresent()) {
             boolean own = leader.get().equals(core.self());
-            for (Waiting one : waiting) {
-                core.tell(
+            for (Waiting waiter : waiting) {
+                core.emit(
                         own
-                                ? new Notice.ChangeRefused(one.request, ChangeRefusal.TRANSFER_TIMED_OUT)
-                                : new Notice.TransferDone(one.request, leader.get()));
+                                ? new Notice.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT)
+                                : new Notice.TransferDone(waiter.request, leader.get()));
             }
             waiting.clear();
         }
-        waiting.removeIf(one -> {
-            boolean late = core.nowNanos() - one.deadlineNanos >= 0;
+        waiting.removeIf(waiter -> {
+            boolean late = core.nowNanos() - waiter.deadlineNanos >= 0;
             if (late) {
-                core.tell(new Notice.ChangeRefused(one.request, ChangeRefusal.TRANSFER_TIMED_OUT));
+                core.emit(new Notice.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT));
             }
             return late;
         });
@@ -49,9 +49,9 @@ final class SuccessorWatch {
 
     long earlierDeadline(long deadlineNanos) {
         long earliest = deadlineNanos;
-        for (Waiting one : waiting) {
-            if (one.deadlineNanos - earliest < 0) {
-                earliest = one.deadlineNanos;
+        for (Waiting waiter : waiting) {
+            if (waiter.deadlineNanos - earliest < 0) {
+                earliest = waiter.deadlineNanos;
             }
         }
         return earliest;

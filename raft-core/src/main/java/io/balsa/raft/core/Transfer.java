@@ -61,7 +61,7 @@ final class Transfer {
     boolean onRequested(Input.TransferRequested input, boolean changing) {
         Optional<ChangeRefusal> refusal = refusalOf(input, changing);
         if (refusal.isPresent()) {
-            core.tell(new Notice.ChangeRefused(input.request(), refusal.get()));
+            core.emit(new Notice.ChangeRefused(input.request(), refusal.get()));
             return false;
         }
         tried.clear();
@@ -98,7 +98,7 @@ final class Transfer {
     /**
      * Advances the transfer. TimeoutNow is sent once the successor has the whole log, and resent with each heartbeat.
      */
-    void settle(boolean heartbeat) {
+    void advance(boolean heartbeat) {
         if (search != null && successor != null && candidates.readiness(successor) == Readiness.UNABLE) {
             failHandOver(search, ChangeRefusal.NO_SUCCESSOR);
         }
@@ -142,7 +142,7 @@ final class Transfer {
     }
 
     private void ask(NodeId target) {
-        lease.giveAway();
+        lease.revoke();
         core.send(new TimeoutNow(core.currentTerm(), core.self(), target));
     }
 
@@ -181,7 +181,7 @@ final class Transfer {
     }
 
     private void refuse(Search failed, ChangeRefusal reason) {
-        core.tell(new Notice.ChangeRefused(failed.request, reason));
+        core.emit(new Notice.ChangeRefused(failed.request, reason));
         search = null;
         successor = null;
     }
@@ -205,18 +205,18 @@ final class Transfer {
             return;
         }
         List<NodeId> complete = withWholeLog();
-        List<NodeId> heirs = complete.stream()
+        List<NodeId> eligible = complete.stream()
                 .filter(id -> candidates.readiness(id).canServe())
                 .filter(id -> candidates.readiness(id) == candidates.readiness(complete.get(0)))
                 .sorted()
                 .toList();
-        if (!heirs.isEmpty()) {
-            ask(heirs.get((int) (offers++ % heirs.size())));
+        if (!eligible.isEmpty()) {
+            ask(eligible.get((int) (offers++ % eligible.size())));
         }
     }
 
     /** This node has lost its vote and steps down in any case, so even a voter that is not ready is better than none. */
-    void bequeath() {
+    void transferAfterRemoval() {
         withWholeLog().stream().findFirst().ifPresent(this::ask);
     }
 

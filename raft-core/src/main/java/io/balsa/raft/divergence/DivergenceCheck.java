@@ -40,12 +40,12 @@ public final class DivergenceCheck {
     }
 
     /** A server that was found to have diverged. */
-    private static final class Case {
+    private static final class Suspect {
         private long differsAt;
         private @Nullable HashSpan span;
         private boolean isLocated;
 
-        Case(long differsAt) {
+        Suspect(long differsAt) {
             this.differsAt = differsAt;
         }
     }
@@ -53,13 +53,13 @@ public final class DivergenceCheck {
     private final int interval;
     private Membership membership;
     private final NavigableMap<Long, Reports> open = new TreeMap<>();
-    private final NavigableMap<NodeId, Case> cases = new TreeMap<>();
+    private final NavigableMap<NodeId, Suspect> suspects = new TreeMap<>();
     private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
     private final NavigableMap<NodeId, Long> renewedAt = new TreeMap<>(); // older reports are of a replaced state
     private final SortedSet<NodeId> unknown = new TreeSet<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
-    private long leftBehind;
+    private long discardedUpTo;
     private long agreedUpTo;
 
     /** Creates a check without reports. */
@@ -72,7 +72,7 @@ public final class DivergenceCheck {
     public void membership(Membership next) {
         membership = Objects.requireNonNull(next, "next");
         SortedSet<NodeId> gone = new TreeSet<>(equalUpTo.keySet());
-        gone.addAll(cases.keySet());
+        gone.addAll(suspects.keySet());
         gone.addAll(unknown);
         open.values().forEach(reports -> gone.addAll(reports.hashes.keySet()));
         gone.addAll(renewedAt.keySet());
@@ -97,7 +97,7 @@ public final class DivergenceCheck {
             return Optional.empty();
         }
         unknown.remove(server);
-        if (checkpoint <= Math.max(leftBehind, renewedAt.getOrDefault(server, 0L))) {
+        if (checkpoint <= Math.max(discardedUpTo, renewedAt.getOrDefault(server, 0L))) {
             return Optional.empty();
         }
         Reports reports = open.computeIfAbsent(checkpoint, at -> new Reports());
@@ -106,41 +106,41 @@ public final class DivergenceCheck {
             return Optional.empty();
         }
         if (open.size() > MAX_OPEN) {
-            leftBehind = open.pollFirstEntry().getKey();
+            discardedUpTo = open.pollFirstEntry().getKey();
         }
-        return checkpoint <= leftBehind ? Optional.empty() : judge(checkpoint, reports);
+        return checkpoint <= discardedUpTo ? Optional.empty() : judge(checkpoint, reports);
     }
 
     private Optional<Verdict> judge(long checkpoint, Reports reports) {
-        Long truth = hashOfQuorum(reports.hashes);
-        if (truth == null) {
+        Long quorumHash = hashOfQuorum(reports.hashes);
+        if (quorumHash == null) {
             boolean enough = isQuorum(reports.hashes.keySet());
             return enough ? Optional.of(new Verdict.Undecidable(checkpoint, reports.hashes)) : Optional.empty();
         }
         SortedSet<NodeId> majority = new TreeSet<>();
         SortedSet<NodeId> named = new TreeSet<>();
         reports.hashes.forEach((server, hash) -> {
-            if (hash.equals(truth)) {
+            if (hash.equals(quorumHash)) {
                 majority.add(server);
                 agrees(server, checkpoint);
             } else if (differs(server, checkpoint)) {
                 named.add(server);
             }
         });
-        boolean isNews = !reports.isDecided;
+        boolean newlyDecided = !reports.isDecided;
         reports.isDecided = true;
         agreedUpTo = Math.max(agreedUpTo, checkpoint);
         if (!named.isEmpty()) {
             return Optional.of(new Verdict.Diverged(checkpoint, named, majority));
         }
-        return isNews ? Optional.of(new Verdict.Agreed(checkpoint)) : Optional.empty();
+        return newlyDecided ? Optional.of(new Verdict.Agreed(checkpoint)) : Optional.empty();
     }
 
     private void agrees(NodeId server, long checkpoint) {
         equalUpTo.merge(server, checkpoint, Math::max);
-        Case named = cases.get(server);
+        Suspect named = suspects.get(server);
         if (named != null && named.differsAt < checkpoint) {
-            cases.remove(server); // its state was replaced: a difference never heals by itself
+            suspects.remove(server); // its state was replaced: a difference never heals by itself
         }
     }
 
@@ -149,9 +149,9 @@ public final class DivergenceCheck {
         if (equalUpTo(server) >= checkpoint) {
             return false; // a late report from before its state was replaced
         }
-        Case named = cases.get(server);
+        Suspect named = suspects.get(server);
         if (named == null) {
-            cases.put(server, new Case(checkpoint));
+            suspects.put(server, new Suspect(checkpoint));
             return true;
         }
         named.differsAt = Math.min(named.differsAt, checkpoint);
@@ -185,23 +185,23 @@ public final class DivergenceCheck {
      *     agreed with the quorum at the checkpoint where it diverged
      */
     public List<FirstDifference> onSpan(NodeId server, HashSpan span) {
-        Case named = cases.get(server);
+        Suspect named = suspects.get(server);
         if (named != null) {
             named.span = span;
-        } else if (!cases.isEmpty()) {
+        } else if (!suspects.isEmpty()) {
             referenceServer = server;
             reference = span;
         }
         List<FirstDifference> found = new ArrayList<>();
-        cases.forEach((other, open) -> locate(other, open).ifPresent(found::add));
-        if (cases.values().stream().allMatch(open -> open.isLocated)) {
+        suspects.forEach((other, open) -> locate(other, open).ifPresent(found::add));
+        if (suspects.values().stream().allMatch(open -> open.isLocated)) {
             referenceServer = null;
             reference = null;
         }
         return found;
     }
 
-    private Optional<FirstDifference> locate(NodeId server, Case named) {
+    private Optional<FirstDifference> locate(NodeId server, Suspect named) {
         HashSpan theirs = named.span;
         HashSpan ours = reference;
         if (theirs == null || ours == null || referenceServer == null || named.isLocated) {
@@ -225,17 +225,17 @@ public final class DivergenceCheck {
      * delayed ones and are ignored, so comparison resumes at the next checkpoint.
      */
     public void forget(NodeId server) {
-        anew(server);
-        renewedAt.put(server, open.isEmpty() ? leftBehind : open.lastKey());
+        reset(server);
+        renewedAt.put(server, open.isEmpty() ? discardedUpTo : open.lastKey());
     }
 
     /**
      * Discards a server's reports because its state was replaced. Unlike with {@link #forget}, new reports count
      * immediately, so the caller must filter out those of the old state.
      */
-    public void anew(NodeId server) {
+    public void reset(NodeId server) {
         renewedAt.remove(server);
-        cases.remove(server);
+        suspects.remove(server);
         equalUpTo.remove(server);
         unknown.remove(server);
         open.values().forEach(reports -> reports.hashes.remove(server));
@@ -247,7 +247,7 @@ public final class DivergenceCheck {
 
     /** The servers that diverged, and have neither agreed again nor been forgotten since. */
     public SortedSet<NodeId> diverged() {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(cases.keySet()));
+        return Collections.unmodifiableSortedSet(new TreeSet<>(suspects.keySet()));
     }
 
     /** The servers whose last report had no hash. */

@@ -3,10 +3,10 @@ package io.balsa.raft.message;
 /**
  * Identifies a forwarded proposal uniquely among those of its sender.
  *
- * @param life a random number for the sender's incarnation, so that ids from before a restart never match
+ * @param incarnation a random number for the sender's incarnation, so that ids from before a restart never match
  * @param number the proposal's sequence number within that incarnation, from 1
  */
-public record ForwardId(long life, long number) {
+public record ForwardId(long incarnation, long number) {
 
     public ForwardId {
         if (number < 1) {

@@ -7,11 +7,11 @@ import java.util.Objects;
 /**
  * The reply to a {@link HashQuestion}: the sender's hashes of the entries leading up to a checkpoint.
  *
- * @param life the incarnation of the sender's state; see {@link HashReport}
+ * @param incarnation the incarnation of the sender's state; see {@link HashReport}
  * @param span the encoded hashes; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
-public record HashAnswer(long term, NodeId from, NodeId to, long life, byte[] span) implements NodeMessage {
+public record HashAnswer(long term, NodeId from, NodeId to, long incarnation, byte[] span) implements NodeMessage {
 
     @Override
     public void dispatch(NodeMessage.Handler handler) {
@@ -24,18 +24,18 @@ public record HashAnswer(long term, NodeId from, NodeId to, long life, byte[] sp
                 && term == that.term
                 && from.equals(that.from)
                 && to.equals(that.to)
-                && life == that.life
+                && incarnation == that.incarnation
                 && Arrays.equals(span, that.span);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(term, from, to, life, Arrays.hashCode(span));
+        return Objects.hash(term, from, to, incarnation, Arrays.hashCode(span));
     }
 
     @Override
     public String toString() {
-        return "HashAnswer[term=" + term + ", from=" + from + ", to=" + to + ", life=" + life + ", " + span.length
-                + " bytes]";
+        return "HashAnswer[term=" + term + ", from=" + from + ", to=" + to + ", incarnation=" + incarnation + ", "
+                + span.length + " bytes]";
     }
 }

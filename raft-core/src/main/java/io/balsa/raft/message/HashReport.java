@@ -7,9 +7,10 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param index the checkpoint
  * @param hash the rolling hash of all entries up to it, and of their results
- * @param life the incarnation of the sender's state; it changes with each restart and whenever the state is replaced
+ * @param incarnation the incarnation of the sender's state; it changes with each restart and whenever the state is replaced
  */
-public record HashReport(long term, NodeId from, NodeId to, long index, long hash, long life) implements NodeMessage {
+public record HashReport(long term, NodeId from, NodeId to, long index, long hash, long incarnation)
+        implements NodeMessage {
 
     @Override
     public void dispatch(NodeMessage.Handler handler) {

@@ -54,7 +54,7 @@ final class NodeMessageCodec {
     }
 
     private static StateDiverged stateDiverged(long term, NodeId from, NodeId to, ByteBuffer in) {
-        long life = in.getLong();
+        long incarnation = in.getLong();
         NodeId server = NodeId.of(in.getLong());
         long index = in.getLong();
         long firstIndex = in.getLong();
@@ -62,7 +62,7 @@ final class NodeMessageCodec {
         if (firstIndex < 1 || lastIndex < firstIndex) {
             throw new MalformedMessageException("invalid index range: " + firstIndex + " to " + lastIndex);
         }
-        return new StateDiverged(term, from, to, life, server, index, firstIndex, lastIndex);
+        return new StateDiverged(term, from, to, incarnation, server, index, firstIndex, lastIndex);
     }
 
     private static EntryKind kindOf(byte code) {
@@ -99,7 +99,7 @@ final class NodeMessageCodec {
         @Override
         public void onForwardedProposal(ForwardedProposal request) {
             ByteBuffer out = MessageCodec.header(FORWARDED_PROPOSAL, request, ID_BYTES + 1 + Integer.BYTES)
-                    .putLong(request.id().life())
+                    .putLong(request.id().incarnation())
                     .putLong(request.id().number())
                     .put((byte) request.kind().code())
                     .putInt(request.command().length);
@@ -110,7 +110,7 @@ final class NodeMessageCodec {
         @Override
         public void onForwardedResult(ForwardedResult answer) {
             ByteBuffer out = MessageCodec.header(FORWARDED_RESULT, answer, ID_BYTES + 2 * Long.BYTES + Integer.BYTES)
-                    .putLong(answer.id().life())
+                    .putLong(answer.id().incarnation())
                     .putLong(answer.id().number())
                     .putLong(answer.entry().index())
                     .putLong(answer.entry().term())
@@ -121,7 +121,7 @@ final class NodeMessageCodec {
         @Override
         public void onForwardedFailure(ForwardedFailure answer) {
             parts = List.of(MessageCodec.header(FORWARDED_FAILURE, answer, ID_BYTES + 1 + Long.BYTES)
-                    .putLong(answer.id().life())
+                    .putLong(answer.id().incarnation())
                     .putLong(answer.id().number())
                     .put((byte) answer.reason().code())
                     .putLong(answer.leader().map(NodeId::value).orElse(0L))
@@ -133,7 +133,7 @@ final class NodeMessageCodec {
             parts = List.of(MessageCodec.header(HASH_REPORT, report, 3 * Long.BYTES)
                     .putLong(report.index())
                     .putLong(report.hash())
-                    .putLong(report.life())
+                    .putLong(report.incarnation())
                     .flip());
         }
 
@@ -147,7 +147,7 @@ final class NodeMessageCodec {
         @Override
         public void onHashAnswer(HashAnswer answer) {
             parts = List.of(MessageCodec.header(HASH_ANSWER, answer, Long.BYTES + Integer.BYTES + answer.span().length)
-                    .putLong(answer.life())
+                    .putLong(answer.incarnation())
                     .putInt(answer.span().length)
                     .put(answer.span())
                     .flip());
@@ -156,7 +156,7 @@ final class NodeMessageCodec {
         @Override
         public void onStateDiverged(StateDiverged verdict) {
             parts = List.of(MessageCodec.header(STATE_DIVERGED, verdict, 5 * Long.BYTES)
-                    .putLong(verdict.life())
+                    .putLong(verdict.incarnation())
                     .putLong(verdict.server().value())
                     .putLong(verdict.index())
                     .putLong(verdict.firstIndex())

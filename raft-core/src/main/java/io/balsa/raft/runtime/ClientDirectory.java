@@ -91,7 +91,7 @@ public final class ClientDirectory implements ClientAddresses {
         try {
             if (MessageCodec.decode(payload) instanceof HashAnswer envelope
                     && envelope.span().length <= Member.MAX_ADDRESS_LENGTH) {
-                learn(from, envelope.life(), new String(envelope.span(), UTF_8));
+                learn(from, envelope.incarnation(), new String(envelope.span(), UTF_8));
                 return true;
             }
             return false;

@@ -15,7 +15,7 @@ final class Session {
     private long lastUsed;
     private long acknowledgedUpTo;
     private long keptBytes;
-    private long nextLook;
+    private long nextExpiryCheck;
     private long firstNewSequence = Long.MAX_VALUE; // the lowest one kept since takeChanges
 
     /** Creates a session without results. */
@@ -80,13 +80,13 @@ final class Session {
     }
 
     /** Schedules the next expiry check for the current deadline. */
-    void lookAtDeadline() {
-        nextLook = deadline();
+    void scheduleExpiryCheck() {
+        nextExpiryCheck = deadline();
     }
 
     /** The index for which the next expiry check is scheduled. */
-    long nextLook() {
-        return nextLook;
+    long nextExpiryCheck() {
+        return nextExpiryCheck;
     }
 
     /** The highest sequence number up to which the client has acknowledged its results. */

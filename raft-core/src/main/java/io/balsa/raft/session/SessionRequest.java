@@ -208,7 +208,7 @@ public sealed interface SessionRequest {
     /**
      * Whether the payload has a later version than client requests have, as an activation of feature levels does.
      */
-    static boolean isOfTheFuture(ByteBuffer payload) {
+    static boolean hasLaterVersion(ByteBuffer payload) {
         return payload.hasRemaining() && payload.get(payload.position()) > VERSION;
     }
 

@@ -91,10 +91,10 @@ public final class SessionSection {
         check(count >= 0 && count <= limits.maxSessions(), "there are " + count + " sessions");
         List<Session> sessions = new ArrayList<>(count);
         Set<Long> uses = new TreeSet<>();
-        Room room = new Room(limits);
+        Budget budget = new Budget(limits);
         long lastId = 0;
         for (int i = 0; i < count; i++) {
-            Session session = readSession(in, room);
+            Session session = readSession(in, budget);
             check(session.id() > lastId, "session " + session.id() + " follows session " + lastId);
             check(uses.add(session.lastUsed()), "two sessions were used by entry " + session.lastUsed());
             lastId = session.id();
@@ -104,7 +104,7 @@ public final class SessionSection {
         return sessions;
     }
 
-    private static Session readSession(DataInput in, Room room) throws IOException {
+    private static Session readSession(DataInput in, Budget budget) throws IOException {
         long id = in.readLong();
         long expiryEntries = in.readLong();
         long lastUsed = in.readLong();
@@ -119,21 +119,21 @@ public final class SessionSection {
                 "session " + id + " is inconsistent");
         Session session = new Session(id, expiryEntries, lastUsed, acknowledgedUpTo);
         int count = in.readInt();
-        room.takeResults(count);
+        budget.takeResults(count);
         long last = acknowledgedUpTo;
         for (int i = 0; i < count; i++) {
             long sequence = in.readLong();
-            boolean follows = sequence > last && sequence - acknowledgedUpTo <= room.limits.maxUnacknowledged();
+            boolean follows = sequence > last && sequence - acknowledgedUpTo <= budget.limits.maxUnacknowledged();
             check(follows, "session " + id + " keeps result " + sequence + " after " + last);
             last = sequence;
-            KeptResult kept = readResult(in, session, room);
+            KeptResult kept = readResult(in, session, budget);
             check(kept.index() > opened && kept.index() <= lastUsed, "session " + id + " did not run " + kept.index());
             session.keep(sequence, kept);
         }
         return session;
     }
 
-    private static KeptResult readResult(DataInput in, Session session, Room room) throws IOException {
+    private static KeptResult readResult(DataInput in, Session session, Budget budget) throws IOException {
         long index = in.readLong();
         long term = in.readLong();
         long fingerprint = in.readLong();
@@ -141,9 +141,9 @@ public final class SessionSection {
         boolean dropped = length == DROPPED;
         if (!dropped) {
             check(
-                    length >= 0 && length <= room.limits.maxResultBytes() - session.keptBytes(),
+                    length >= 0 && length <= budget.limits.maxResultBytes() - session.keptBytes(),
                     "a result of session " + session.id() + " has " + length + " bytes");
-            room.takeBytes(length);
+            budget.takeBytes(length);
         }
         byte[] result = new byte[dropped ? 0 : length];
         in.readFully(result);
@@ -157,13 +157,13 @@ public final class SessionSection {
     }
 
     /** Tracks the limits that all sessions share, which are checked before memory is allocated. */
-    private static final class Room {
+    private static final class Budget {
 
         private final SessionLimits limits;
         private int results;
         private long bytes;
 
-        Room(SessionLimits limits) {
+        Budget(SessionLimits limits) {
             this.limits = limits;
         }
 

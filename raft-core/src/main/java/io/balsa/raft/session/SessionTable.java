@@ -48,9 +48,9 @@ public final class SessionTable {
     }
 
     /** A scheduled expiry check. It is never later than the session's deadline, but may be much earlier. */
-    private record Look(long deadline, long session) implements Comparable<Look> {
+    private record ExpiryCheck(long deadline, long session) implements Comparable<ExpiryCheck> {
         @Override
-        public int compareTo(Look other) {
+        public int compareTo(ExpiryCheck other) {
             int order = Long.compare(deadline, other.deadline);
             return order != 0 ? order : Long.compare(session, other.session);
         }
@@ -60,7 +60,7 @@ public final class SessionTable {
     private final NavigableMap<Long, Session> sessions = new TreeMap<>();
     // An entry uses one session at most, so no two compare as equal.
     private final NavigableSet<Session> byLastUse = new TreeSet<>(Comparator.comparingLong(Session::lastUsed));
-    private final NavigableSet<Look> looks = new TreeSet<>(); // one for each session
+    private final NavigableSet<ExpiryCheck> expiryChecks = new TreeSet<>(); // one for each session
     private final Set<Long> removed = new LinkedHashSet<>(); // saved sessions that have ended or lost results since
     private long savedIndex; // the last use that was saved; stays 0 without a durable state machine
     private int keptCount;
@@ -272,15 +272,15 @@ public final class SessionTable {
     }
 
     private void expire(long index) {
-        while (!looks.isEmpty() && looks.first().deadline() < index) {
-            Look look = looks.first();
-            Session session = Objects.requireNonNull(sessions.get(look.session()), "the session no longer exists");
+        while (!expiryChecks.isEmpty() && expiryChecks.first().deadline() < index) {
+            ExpiryCheck check = expiryChecks.first();
+            Session session = Objects.requireNonNull(sessions.get(check.session()), "the session no longer exists");
             if (session.deadline() < index) {
                 remove(session);
                 expired++;
             } else {
-                looks.remove(look);
-                lookAt(session);
+                expiryChecks.remove(check);
+                scheduleExpiryCheck(session);
             }
         }
     }
@@ -288,20 +288,20 @@ public final class SessionTable {
     private void add(Session session) {
         sessions.put(session.id(), session);
         byLastUse.add(session);
-        lookAt(session);
+        scheduleExpiryCheck(session);
         count(session);
     }
 
-    private void lookAt(Session session) {
-        session.lookAtDeadline();
-        looks.add(new Look(session.nextLook(), session.id()));
+    private void scheduleExpiryCheck(Session session) {
+        session.scheduleExpiryCheck();
+        expiryChecks.add(new ExpiryCheck(session.nextExpiryCheck(), session.id()));
     }
 
     private void remove(Session session) {
         markRemoved(session);
         sessions.remove(session.id());
         byLastUse.remove(session);
-        looks.remove(new Look(session.nextLook(), session.id()));
+        expiryChecks.remove(new ExpiryCheck(session.nextExpiryCheck(), session.id()));
         uncount(session);
     }
 

@@ -124,11 +124,11 @@ class ProgressTest {
         Progress follower = replicating(4);
         follower.sent(5, 10);
 
-        boolean unanswered = follower.answersNothing();
+        boolean unanswered = follower.onReplicationIdle();
         follower.accepted(5);
 
         assertThat(unanswered).isTrue();
-        assertThat(follower.answersNothing()).isFalse();
+        assertThat(follower.onReplicationIdle()).isFalse();
     }
 
     @Test

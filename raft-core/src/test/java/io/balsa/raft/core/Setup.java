@@ -165,20 +165,20 @@ public final class Setup {
                 silence,
                 catchUp,
                 options.trailingEntries(),
-                options.pieceBytes(),
+                options.chunkBytes(),
                 options.snapshotBytesPerSecond());
         return this;
     }
 
     /** How many entries to keep that a snapshot covers, and how to send snapshots. */
-    public Setup snapshots(long trailingEntries, int pieceBytes, long bytesPerSecond) {
+    public Setup snapshots(long trailingEntries, int chunkBytes, long bytesPerSecond) {
         options = new CoreOptions(
                 options.leaseNanos(),
                 options.longestSyncNanos(),
                 options.silenceNanos(),
                 options.catchUpNanos(),
                 trailingEntries,
-                pieceBytes,
+                chunkBytes,
                 bytesPerSecond);
         return this;
     }

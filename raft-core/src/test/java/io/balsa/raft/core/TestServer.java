@@ -136,7 +136,7 @@ public final class TestServer {
             Ready ready = core.takeReady();
             sent.addAll(ready.messages());
             write(ready, written);
-            ready.snapshots().piece().ifPresent(pieces::add);
+            ready.snapshots().chunk().ifPresent(pieces::add);
             loads.addAll(ready.loads());
             notices.addAll(ready.notices());
             checkCommitted(ready);
@@ -204,8 +204,8 @@ public final class TestServer {
             if (load instanceof Load.Entries entries) {
                 List<EntryRun> runs = durable.read(entries.fromIndex(), entries.toIndex(), entries.maxBytes());
                 happens(new Input.Loaded(load.follower(), runs));
-            } else if (load instanceof Load.Piece piece) {
-                happens(new Input.PieceLoaded(piece, TestSnapshots.read(durable, piece)));
+            } else if (load instanceof Load.Chunk chunk) {
+                happens(new Input.ChunkLoaded(chunk, TestSnapshots.read(durable, chunk)));
             }
         }
     }
@@ -229,14 +229,14 @@ public final class TestServer {
     public void storesPieces() {
         List<InstallSnapshot> asked = pieces;
         pieces = new ArrayList<>();
-        for (InstallSnapshot piece : asked) {
-            SnapshotInfo snapshot = piece.snapshot();
-            long stored = received.store(piece);
+        for (InstallSnapshot chunk : asked) {
+            SnapshotInfo snapshot = chunk.snapshot();
+            long stored = received.store(chunk);
             if (stored == snapshot.sizeBytes()) {
                 adds(snapshot, received.finish());
                 happens(new Input.SnapshotReceived(snapshot));
             } else {
-                happens(new Input.PieceStored(snapshot, stored));
+                happens(new Input.ChunkStored(snapshot, stored));
             }
         }
     }
@@ -247,8 +247,8 @@ public final class TestServer {
         loads = new ArrayList<>();
         for (Load load : asked) {
             happens(
-                    load instanceof Load.Piece piece
-                            ? new Input.PieceLoaded(piece, Optional.empty())
+                    load instanceof Load.Chunk chunk
+                            ? new Input.ChunkLoaded(chunk, Optional.empty())
                             : new Input.Loaded(load.follower(), List.of()));
         }
     }

@@ -30,11 +30,11 @@ final class TestSnapshots {
     }
 
     /** A piece of what a disk has, unless that is gone. */
-    static Optional<SnapshotBytes> read(TestDisk disk, Load.Piece piece) {
+    static Optional<SnapshotBytes> read(TestDisk disk, Load.Chunk chunk) {
         return disk.snapshot()
-                .filter(piece.snapshot()::equals)
+                .filter(chunk.snapshot()::equals)
                 .map(snapshot -> bytes(snapshot, disk.chainOf(snapshot)))
-                .map(all -> SnapshotBytes.of(all.slice(Math.toIntExact(piece.offset()), piece.length())));
+                .map(all -> SnapshotBytes.of(all.slice(Math.toIntExact(chunk.offset()), chunk.length())));
     }
 
     /**
@@ -42,15 +42,15 @@ final class TestSnapshots {
      *
      * @return how much of the snapshot there is now
      */
-    long store(InstallSnapshot piece) {
-        SnapshotInfo snapshot = piece.snapshot();
+    long store(InstallSnapshot chunk) {
+        SnapshotInfo snapshot = chunk.snapshot();
         if (!snapshot.equals(receiving)) {
             receiving = snapshot;
             bytes = new byte[Math.toIntExact(snapshot.sizeBytes())];
             received = 0;
         }
-        if (piece.offset() == received) {
-            ByteBuffer data = piece.data().buffer();
+        if (chunk.offset() == received) {
+            ByteBuffer data = chunk.data().buffer();
             int length = data.remaining();
             data.get(bytes, received, length);
             received += length;

@@ -249,11 +249,11 @@ class DivergenceCheckTest extends DivergenceChecks {
         @DisplayName("hears at once what it says, if it is known to be of the new state")
         void beginsAnew() {
             divergeAt(8);
-            check.anew(NodeId.of(3));
+            check.reset(NodeId.of(3));
             assertThat(check.diverged()).isEmpty();
 
             assertThat(report(3, 8, WRONG)).hasValue(new Verdict.Diverged(8, ids(3), ids(1, 2)));
-            check.anew(NodeId.of(3));
+            check.reset(NodeId.of(3));
             assertThat(report(3, 8, RIGHT)).isEmpty();
             assertThat(check.diverged()).isEmpty();
         }

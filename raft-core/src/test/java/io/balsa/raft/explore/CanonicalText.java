@@ -29,7 +29,7 @@ final class CanonicalText {
 
     /** Rounds of heartbeats are only looked at for reads, of which there are none. */
     /** What only leases, changes of the membership and slow disks depend on, which no scope has. */
-    private static final Set<String> UNUSED = Set.of("Lease", "CatchUp", "Candidacy", "StoreKeeper", "DiskWatch");
+    private static final Set<String> UNUSED = Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskWatch");
 
     private static final Set<String> IRRELEVANT = Set.of("round", "confirmedRound");
 

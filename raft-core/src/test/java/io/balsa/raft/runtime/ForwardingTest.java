@@ -394,9 +394,9 @@ class ForwardingTest {
         long third = 6 - leader - follower;
 
         for (Message foreign : List.of(
-                failure(leader, new ForwardId(own.life() + 1, own.number())),
+                failure(leader, new ForwardId(own.incarnation() + 1, own.number())),
                 failure(third, own),
-                failure(leader, new ForwardId(own.life(), own.number() + 1)))) {
+                failure(leader, new ForwardId(own.incarnation(), own.number() + 1)))) {
             cluster.deliver(foreign);
             assertThat(done).isNotDone();
         }

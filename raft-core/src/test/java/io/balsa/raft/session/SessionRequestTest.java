@@ -137,8 +137,8 @@ class SessionRequestTest {
     @Test
     @DisplayName("of a later release is told from one that nobody understands")
     void knowsTheFuture() {
-        assertThat(List.of("02", "7f01")).allMatch(hex -> SessionRequest.isOfTheFuture(buffer(hex)));
-        assertThat(List.of("", "00", "01", "80", "ff01")).noneMatch(hex -> SessionRequest.isOfTheFuture(buffer(hex)));
+        assertThat(List.of("02", "7f01")).allMatch(hex -> SessionRequest.hasLaterVersion(buffer(hex)));
+        assertThat(List.of("", "00", "01", "80", "ff01")).noneMatch(hex -> SessionRequest.hasLaterVersion(buffer(hex)));
     }
 
     private static SessionRequest decode(String hex) {

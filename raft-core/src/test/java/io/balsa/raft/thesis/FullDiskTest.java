@@ -41,11 +41,11 @@ class FullDiskTest {
     private static final NodeId THREE = NodeId.of(3);
 
     private static void fills(TestServer server) {
-        server.happens(new Input.RoomChanged(false));
+        server.happens(new Input.DiskSpaceChanged(false));
     }
 
     private static void clears(TestServer server) {
-        server.happens(new Input.RoomChanged(true));
+        server.happens(new Input.DiskSpaceChanged(true));
     }
 
     private static List<Notice.Refusal> refusals(TestServer server) {

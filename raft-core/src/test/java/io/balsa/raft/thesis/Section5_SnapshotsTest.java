@@ -333,7 +333,7 @@ class Section5_SnapshotsTest {
         TestServer leader = feeding();
         has(leader, 100);
 
-        leader.loads().forEach(load -> leader.step(new Input.PieceLoaded((Load.Piece) load, Optional.empty())));
+        leader.loads().forEach(load -> leader.step(new Input.ChunkLoaded((Load.Chunk) load, Optional.empty())));
         leader.work();
         int before = leader.loads().size();
         waits(leader, ELECTION_TIMEOUT);

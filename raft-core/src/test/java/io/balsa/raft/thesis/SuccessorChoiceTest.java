@@ -164,7 +164,7 @@ class SuccessorChoiceTest {
 
     @Test
     void aLeaderWithAFullDiskAsksOnlyVotersThatCanServe() {
-        leader.happens(new Input.RoomChanged(false));
+        leader.happens(new Input.DiskSpaceChanged(false));
 
         for (int i = 0; i < 4; i++) {
             report(2, Readiness.BEHIND);

@@ -106,7 +106,7 @@ public interface Hosting {
     void wantsElection(boolean wanted);
 
     /** Runs {@code send} on any thread, once the limit on snapshot transfers allows the chunk. It must not block. */
-    void whenMaySend(Load.Piece chunk, Runnable send);
+    void whenMaySend(Load.Chunk chunk, Runnable send);
 
     /** Frees the slot of the snapshot transfer to this follower, or drops its waiting chunk. */
     void endTransfer(NodeId follower);

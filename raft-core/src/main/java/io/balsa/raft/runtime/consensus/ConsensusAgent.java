@@ -279,7 +279,7 @@ public final class ConsensusAgent extends AbstractAgent {
             if (input instanceof Input.Persisted persisted) {
                 monitor.onPersisted(persisted.number(), nowNanos);
                 batching.persisted(persisted.number(), nowNanos);
-            } else if (input instanceof Input.RoomChanged change) {
+            } else if (input instanceof Input.DiskSpaceChanged change) {
                 monitor.onDiskSpace(change);
             } else if (input instanceof Input.Unreachable unreachable) {
                 features.gate().onUnreachable(unreachable.peer());

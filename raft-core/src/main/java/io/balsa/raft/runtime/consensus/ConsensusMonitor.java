@@ -48,9 +48,9 @@ public final class ConsensusMonitor {
         stallLog.persisted(number, nowNanos);
     }
 
-    void onDiskSpace(Input.RoomChanged change) {
-        stallLog.onDiskSpace(change.hasRoom());
-        status.onDiskSpace(core, change.hasRoom());
+    void onDiskSpace(Input.DiskSpaceChanged change) {
+        stallLog.onDiskSpace(change.hasSpace());
+        status.onDiskSpace(core, change.hasSpace());
     }
 
     void publish(Ready ready) {

@@ -49,10 +49,10 @@ public final class FollowerLoader {
     }
 
     void load(Load wanted, long term) {
-        if (wanted instanceof Load.Piece chunk && hosting.isPresent()) {
+        if (wanted instanceof Load.Chunk chunk && hosting.isPresent()) {
             transfers.add(chunk.follower());
             hosting.get().whenMaySend(chunk, () -> read(chunk));
-        } else if (wanted instanceof Load.Piece chunk) {
+        } else if (wanted instanceof Load.Chunk chunk) {
             read(chunk);
         } else if (wanted instanceof Load.Entries load) {
             agent.loadForFollower(
@@ -63,11 +63,11 @@ public final class FollowerLoader {
     }
 
     /** Called by any thread. */
-    private void read(Load.Piece chunk) {
+    private void read(Load.Chunk chunk) {
         if (quarantine.allowsSnapshot(chunk.snapshot().index())) {
-            agent.load(chunk, data -> consensus.accept(new Input.PieceLoaded(chunk, data.map(SnapshotBytes::of))));
+            agent.load(chunk, data -> consensus.accept(new Input.ChunkLoaded(chunk, data.map(SnapshotBytes::of))));
         } else {
-            consensus.accept(new Input.PieceLoaded(chunk, Optional.empty())); // diverged state must not spread
+            consensus.accept(new Input.ChunkLoaded(chunk, Optional.empty())); // diverged state must not spread
         }
     }
 

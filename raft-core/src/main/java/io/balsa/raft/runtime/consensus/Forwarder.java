@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class Forwarder {
 
     private final NodeId self;
-    private final long life;
+    private final long incarnation;
     private final long timeoutNanos;
     private final ByteBudget inFlight;
     private final Sender sender;
@@ -46,10 +46,10 @@ public final class Forwarder {
     /** The reply timeout and the in-flight limit, beyond which the transport would drop acknowledgements too. */
     public record Limits(long timeoutNanos, long maxBytes) {}
 
-    /** @param life a random id of this incarnation */
+    /** @param incarnation a random id of this incarnation */
     public Forwarder(
             NodeId self,
-            long life,
+            long incarnation,
             Limits limits,
             Sender sender,
             ApplyAgent apply,
@@ -57,7 +57,7 @@ public final class Forwarder {
             Peers peers,
             ByteBudget pendingBytes) {
         this.self = self;
-        this.life = life;
+        this.incarnation = incarnation;
         this.timeoutNanos = limits.timeoutNanos;
         this.inFlight = new ByteBudget(limits.maxBytes);
         this.sender = sender;
@@ -76,7 +76,7 @@ public final class Forwarder {
             long number = ++lastNumber;
             waiting.put(number, new Waiting(proposal, leader, term, nowNanos + timeoutNanos));
             sender.send(new ForwardedProposal(
-                    term, self, leader, new ForwardId(life, number), proposal.kind(), proposal.command()));
+                    term, self, leader, new ForwardId(incarnation, number), proposal.kind(), proposal.command()));
         }
         sender.flush();
     }
@@ -135,7 +135,7 @@ public final class Forwarder {
     }
 
     private Optional<Proposal> take(ForwardId id, NodeId from) {
-        Waiting asked = id.life() == life ? waiting.get(id.number()) : null;
+        Waiting asked = id.incarnation() == incarnation ? waiting.get(id.number()) : null;
         if (asked == null || !asked.leader.equals(from)) {
             return Optional.empty();
         }

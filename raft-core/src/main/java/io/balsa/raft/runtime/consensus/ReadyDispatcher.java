@@ -62,7 +62,7 @@ public final class ReadyDispatcher {
         if (!ready.loads().isEmpty()) {
             ready.loads().forEach(load -> loader.load(load, ready.term()));
         }
-        ready.snapshots().piece().ifPresent(snapshots::store);
+        ready.snapshots().chunk().ifPresent(snapshots::store);
 
         monitor.publish(ready); // before any future completes, so that its callback sees the new status
         requests.onNotices(ready.notices());

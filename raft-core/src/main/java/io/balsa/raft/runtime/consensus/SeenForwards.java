@@ -59,14 +59,14 @@ final class SeenForwards {
     /** Records an id, which is never {@link Verdict#NEW} again. */
     Verdict add(NodeId sender, ForwardId id) {
         Map<Long, Window> known = senders.computeIfAbsent(sender, any -> new TreeMap<>());
-        Window window = known.get(id.life());
+        Window window = known.get(id.incarnation());
         if (window == null) {
             if (incarnations == MAX_INCARNATIONS) {
                 return Verdict.NO_ROOM;
             }
             incarnations++;
             window = new Window();
-            known.put(id.life(), window);
+            known.put(id.incarnation(), window);
         }
         return window.add(id.number()) ? Verdict.NEW : Verdict.SEEN;
     }

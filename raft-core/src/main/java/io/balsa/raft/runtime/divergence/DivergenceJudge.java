@@ -115,7 +115,7 @@ final class DivergenceJudge {
     private void trackIncarnation(NodeId server, long incarnation) {
         Long before = incarnations.put(server, incarnation);
         if (before != null && before != incarnation) {
-            check.anew(server);
+            check.reset(server);
             suspects.remove(server);
             findings.remove(server);
             publishFindings();

@@ -131,7 +131,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
     }
 
     private void keep(Checkpoint checkpoint) {
-        kept.values().removeIf(earlier -> earlier.life() != checkpoint.life());
+        kept.values().removeIf(earlier -> earlier.incarnation() != checkpoint.incarnation());
         kept.put(checkpoint.index(), checkpoint);
         if (kept.size() > LatestCheckpoints.MAX) {
             kept.pollFirstEntry();
@@ -159,18 +159,18 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
 
     private void confirmQuarantine(NodeId to, Divergence own) {
         if (judge != null) {
-            judge.onQuarantined(quarantine.life(), own);
+            judge.onQuarantined(quarantine.incarnation(), own);
         } else if (!to.equals(core.self())) {
-            send(to, quarantine.life(), own);
+            send(to, quarantine.incarnation(), own);
         }
     }
 
-    private void send(NodeId to, long life, Divergence divergence) {
+    private void send(NodeId to, long incarnation, Divergence divergence) {
         sender.accept(new StateDiverged(
                 core.currentTerm(),
                 core.self(),
                 to,
-                life,
+                incarnation,
                 divergence.server(),
                 divergence.checkpoint(),
                 divergence.firstIndex(),
@@ -178,14 +178,14 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
     }
 
     private void report(Checkpoint checkpoint) {
-        if (checkpoint.life() != quarantine.life() || quarantine.isImposed()) {
+        if (checkpoint.incarnation() != quarantine.incarnation() || quarantine.isImposed()) {
             return;
         }
         if (judge != null) {
-            judge.onReport(core.self(), checkpoint.life(), checkpoint.index(), checkpoint.hash(), nowNanos);
+            judge.onReport(core.self(), checkpoint.incarnation(), checkpoint.index(), checkpoint.hash(), nowNanos);
         } else if (leader.isPresent()) {
             sender.accept(new HashReport(
-                    term, core.self(), leader.get(), checkpoint.index(), checkpoint.hash(), checkpoint.life()));
+                    term, core.self(), leader.get(), checkpoint.index(), checkpoint.hash(), checkpoint.incarnation()));
         }
     }
 
@@ -211,7 +211,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
 
     public void onReport(HashReport report) {
         if (judge != null) {
-            judge.onReport(report.from(), report.life(), report.index(), report.hash(), nowNanos);
+            judge.onReport(report.from(), report.incarnation(), report.index(), report.hash(), nowNanos);
         }
     }
 
@@ -222,7 +222,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
                     core.currentTerm(),
                     core.self(),
                     question.from(),
-                    asked.life(),
+                    asked.incarnation(),
                     asked.span().encode()));
         }
     }
@@ -230,7 +230,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
     public void onAnswer(HashAnswer answer) {
         if (judge != null) {
             try {
-                judge.onSpan(answer.from(), answer.life(), HashSpan.decode(answer.span()));
+                judge.onSpan(answer.from(), answer.incarnation(), HashSpan.decode(answer.span()));
             } catch (IllegalArgumentException e) {
                 log.malformed(answer.from(), e);
             }
@@ -242,15 +242,15 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         Divergence divergence =
                 new Divergence(message.server(), message.firstIndex(), message.lastIndex(), message.index());
         if (message.server().equals(core.self())) {
-            impose(message.life(), divergence);
+            impose(message.incarnation(), divergence);
             reportAll(message.from());
         } else if (message.server().equals(message.from()) && judge != null) {
-            judge.onQuarantined(message.life(), divergence);
+            judge.onQuarantined(message.incarnation(), divergence);
         }
     }
 
-    private void impose(long life, Divergence divergence) {
-        if (interval != 0 && quarantine.impose(life, divergence)) {
+    private void impose(long incarnation, Divergence divergence) {
+        if (interval != 0 && quarantine.impose(incarnation, divergence)) {
             log.quarantine(divergence);
             onQuarantine.run();
         }
@@ -265,18 +265,18 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         } else if (judge != null) {
             Checkpoint own = kept.get(checkpoint);
             if (own != null) {
-                judge.onSpan(server, own.life(), own.span());
+                judge.onSpan(server, own.incarnation(), own.span());
             }
         }
     }
 
     @Override
-    public void orderQuarantine(long life, Divergence divergence) {
+    public void orderQuarantine(long incarnation, Divergence divergence) {
         if (!divergence.server().equals(core.self())) {
-            send(divergence.server(), life, divergence);
+            send(divergence.server(), incarnation, divergence);
             return;
         }
-        impose(life, divergence);
+        impose(incarnation, divergence);
         quarantine.divergence().ifPresent(own -> confirmQuarantine(core.self(), own));
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 public final class Quarantine {
 
-    private record Standing(long life, Optional<Divergence> divergence) {}
+    private record Standing(long incarnation, Optional<Divergence> divergence) {}
 
     private volatile Standing standing;
 
@@ -18,8 +18,8 @@ public final class Quarantine {
     }
 
     /** The state's incarnation, so that findings about a replaced state are ignored. */
-    long life() {
-        return standing.life;
+    long incarnation() {
+        return standing.incarnation;
     }
 
     /** Why it is in quarantine; empty if it is not. */
@@ -38,16 +38,16 @@ public final class Quarantine {
     }
 
     /** Quarantines this incarnation. Returns false if it is outdated or already quarantined. */
-    synchronized boolean impose(long life, Divergence divergence) {
-        if (standing.life != life || isImposed()) {
+    synchronized boolean impose(long incarnation, Divergence divergence) {
+        if (standing.incarnation != incarnation || isImposed()) {
             return false;
         }
-        standing = new Standing(life, Optional.of(divergence));
+        standing = new Standing(incarnation, Optional.of(divergence));
         return true;
     }
 
     /** The state was replaced. Called by the apply agent. */
     synchronized void lift() {
-        standing = new Standing(standing.life + 1, Optional.empty());
+        standing = new Standing(standing.incarnation + 1, Optional.empty());
     }
 }

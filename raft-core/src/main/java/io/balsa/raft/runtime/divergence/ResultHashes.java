@@ -82,7 +82,7 @@ public final class ResultHashes {
     private void report(long checkpoint, long hash, HashSpan span) {
         lastCheckpoint = checkpoint;
         lastCheckpointHash = hash;
-        checkpoints.accept(new Checkpoint(quarantine.life(), checkpoint, hash, span));
+        checkpoints.accept(new Checkpoint(quarantine.incarnation(), checkpoint, hash, span));
     }
 
     /** Empty if the hash is unknown. */
@@ -98,7 +98,7 @@ public final class ResultHashes {
         if (interval == 0) {
             return;
         }
-        divergence.ifPresent(found -> quarantine.impose(quarantine.life(), found));
+        divergence.ifPresent(found -> quarantine.impose(quarantine.incarnation(), found));
         if (saved.isEmpty()) {
             window = HashWindow.unknownAfter(lastIndex, interval);
             return;

@@ -289,7 +289,7 @@ final class HostedGroup implements Hosting {
     }
 
     @Override
-    public void whenMaySend(Load.Piece chunk, Runnable send) {
+    public void whenMaySend(Load.Chunk chunk, Runnable send) {
         host.transfers().request(id, chunk, send);
     }
 

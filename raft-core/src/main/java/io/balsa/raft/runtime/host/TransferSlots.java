@@ -43,7 +43,7 @@ final class TransferSlots {
     }
 
     /** Runs {@code send}, which must not block, once the chunk has a slot. It replaces the group's earlier chunk for that peer. */
-    synchronized void request(int group, Load.Piece chunk, Runnable send) {
+    synchronized void request(int group, Load.Chunk chunk, Runnable send) {
         long sizeBytes = chunk.snapshot().sizeBytes();
         if (sizeBytes <= SMALL_BYTES) {
             release(group, chunk.follower());

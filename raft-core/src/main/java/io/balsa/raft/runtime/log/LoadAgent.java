@@ -35,7 +35,7 @@ public final class LoadAgent extends AbstractAgent {
             Consumer<List<EntryRun>> reader,
             boolean forFollower) {}
 
-    private record ChunkRequest(Load.Piece chunk, Consumer<Optional<ByteBuffer>> reader) {}
+    private record ChunkRequest(Load.Chunk chunk, Consumer<Optional<ByteBuffer>> reader) {}
 
     private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -97,7 +97,7 @@ public final class LoadAgent extends AbstractAgent {
     }
 
     /** Passes a chunk to {@code reader} on this agent's thread; empty if it is unreadable. */
-    public void load(Load.Piece chunk, Consumer<Optional<ByteBuffer>> reader) {
+    public void load(Load.Chunk chunk, Consumer<Optional<ByteBuffer>> reader) {
         chunkRequests.put(new ChunkRequest(chunk, reader));
         wake();
     }

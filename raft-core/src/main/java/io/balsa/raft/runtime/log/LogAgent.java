@@ -160,7 +160,7 @@ public final class LogAgent extends AbstractAgent {
             dirty = false;
         }
         if (diskSpace.poll(deferred.isEmpty())) {
-            consensus.accept(new Input.RoomChanged(diskSpace.hasRoom()));
+            consensus.accept(new Input.DiskSpaceChanged(diskSpace.hasRoom()));
             work++;
         }
         return work;

@@ -35,7 +35,7 @@ final class SnapshotChunkReader {
     }
 
     /** The bytes; empty if the snapshot is no longer there, or cannot be read. */
-    Optional<ByteBuffer> read(Load.Piece chunk) {
+    Optional<ByteBuffer> read(Load.Chunk chunk) {
         try {
             Optional<SnapshotSource> source = sourceFor(chunk.follower(), chunk.snapshot());
             if (source.isEmpty()) {

@@ -86,16 +86,16 @@ public final class SnapshotReceiver {
                 sink.write(chunk.data().buffer());
             }
             offset = sink.position();
-            consensus.accept(offset == snapshot.sizeBytes() ? commit(sink) : new Input.PieceStored(snapshot, offset));
+            consensus.accept(offset == snapshot.sizeBytes() ? commit(sink) : new Input.ChunkStored(snapshot, offset));
         } catch (DamagedSnapshotException e) {
             publisher.logFailure("verify a received snapshot (restarting the transfer)", e);
             pause();
-            delayReply(new Input.PieceStored(snapshot, 0));
+            delayReply(new Input.ChunkStored(snapshot, 0));
         } catch (StorageException e) {
             storage.checkIntact(); // no retry can succeed after a failed sync, so the node stops
             publisher.onReceiveFailed(snapshot, e);
             pause();
-            delayReply(new Input.PieceStored(snapshot, offset));
+            delayReply(new Input.ChunkStored(snapshot, offset));
         }
     }
 

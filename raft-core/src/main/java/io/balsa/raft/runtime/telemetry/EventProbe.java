@@ -60,7 +60,7 @@ public final class EventProbe implements Probe {
             roles.onMessage(received.message());
         } else if (input instanceof Input.Unreachable unreachable) {
             messages.onUnreachable(unreachable.peer());
-        } else if (input instanceof Input.RoomChanged room && !room.hasRoom() && emitter.emits(EventLevel.WARN)) {
+        } else if (input instanceof Input.DiskSpaceChanged disk && !disk.hasSpace() && emitter.emits(EventLevel.WARN)) {
             emitter.emit(new ProblemEvent.Warning(
                     emitter.origin(), "disk", "the disk is full; the node rejects commands", Map.of()));
         }
@@ -70,7 +70,7 @@ public final class EventProbe implements Probe {
     public void onReady(RaftCore core, Ready ready) {
         roles.onReady(ready);
         log.onReady(ready);
-        ready.snapshots().piece().ifPresent(this::onPiece);
+        ready.snapshots().chunk().ifPresent(this::onPiece);
     }
 
     private void onPiece(InstallSnapshot piece) {

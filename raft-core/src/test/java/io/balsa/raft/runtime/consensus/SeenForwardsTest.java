@@ -20,8 +20,8 @@ class SeenForwardsTest {
 
     private final SeenForwards seen = new SeenForwards();
 
-    private Verdict add(NodeId sender, long life, long number) {
-        return seen.add(sender, new ForwardId(life, number));
+    private Verdict add(NodeId sender, long incarnation, long number) {
+        return seen.add(sender, new ForwardId(incarnation, number));
     }
 
     @Test
@@ -75,8 +75,8 @@ class SeenForwardsTest {
     @Test
     @DisplayName("has room for so many lives, forgets none of them, and refuses the next")
     void isBounded() {
-        for (long life = 1; life <= SeenForwards.MAX_INCARNATIONS; life++) {
-            assertThat(add(TWO, life, 1)).isEqualTo(Verdict.NEW);
+        for (long incarnation = 1; incarnation <= SeenForwards.MAX_INCARNATIONS; incarnation++) {
+            assertThat(add(TWO, incarnation, 1)).isEqualTo(Verdict.NEW);
         }
 
         assertThat(add(TWO, 0, 1)).isEqualTo(Verdict.NO_ROOM);

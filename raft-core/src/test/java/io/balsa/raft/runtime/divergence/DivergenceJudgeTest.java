@@ -31,7 +31,7 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
     }
 
     @Override
-    public void orderQuarantine(long life, Divergence divergence) {
+    public void orderQuarantine(long incarnation, Divergence divergence) {
         done.add("tell " + divergence.server().value() + " of " + divergence.firstIndex());
     }
 

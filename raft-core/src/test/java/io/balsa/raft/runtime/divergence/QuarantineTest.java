@@ -51,7 +51,7 @@ class QuarantineTest {
     void appliesNothing() {
         Proposal proposal = new Proposal(new byte[] {1});
         assertThat(budget.tryReserve(proposal.sizeBytes())).isTrue();
-        quarantine.impose(quarantine.life(), DIVERGENCE);
+        quarantine.impose(quarantine.incarnation(), DIVERGENCE);
 
         agent.expect(new PendingBatch(1, 1, List.of(proposal)));
         committed.commit(1, List.of(EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[] {1}))));
@@ -72,7 +72,7 @@ class QuarantineTest {
         work();
         assertThat(future).isNotDone();
 
-        quarantine.impose(quarantine.life(), DIVERGENCE);
+        quarantine.impose(quarantine.incarnation(), DIVERGENCE);
         work();
 
         assertThat(failureOf(future)).isInstanceOf(StateDivergedException.class);
@@ -81,16 +81,16 @@ class QuarantineTest {
     @Test
     @DisplayName("is put there once, for the state that it has, not for one that it had")
     void forTheStateItHas() {
-        long life = quarantine.life();
-        assertThat(quarantine.impose(life + 1, DIVERGENCE)).isFalse();
-        assertThat(quarantine.impose(life, DIVERGENCE)).isTrue();
-        assertThat(quarantine.impose(life, DIVERGENCE)).isFalse();
+        long incarnation = quarantine.incarnation();
+        assertThat(quarantine.impose(incarnation + 1, DIVERGENCE)).isFalse();
+        assertThat(quarantine.impose(incarnation, DIVERGENCE)).isTrue();
+        assertThat(quarantine.impose(incarnation, DIVERGENCE)).isFalse();
         assertThat(quarantine.divergence()).hasValue(DIVERGENCE);
 
         quarantine.lift();
 
         assertThat(quarantine.divergence()).isEmpty();
-        assertThat(quarantine.impose(life, DIVERGENCE)).isFalse();
+        assertThat(quarantine.impose(incarnation, DIVERGENCE)).isFalse();
     }
 
     @Test
@@ -98,7 +98,7 @@ class QuarantineTest {
     void givesAwayOldSnapshots() {
         assertThat(quarantine.allowsSnapshot(1000)).isTrue();
 
-        quarantine.impose(quarantine.life(), DIVERGENCE);
+        quarantine.impose(quarantine.incarnation(), DIVERGENCE);
 
         assertThat(quarantine.allowsSnapshot(2)).isTrue();
         assertThat(quarantine.allowsSnapshot(3)).isFalse();

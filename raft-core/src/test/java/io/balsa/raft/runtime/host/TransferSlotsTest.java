@@ -91,6 +91,6 @@ final class TransferSlotsTest {
 
     private void request(int group, long peer, long size, long offset) {
         SnapshotInfo snapshot = new SnapshotInfo(new LogPosition(5, 1), 0, Membership.ofVoters(Hosts.THREE), size, 0);
-        slots.request(group, new Load.Piece(NodeId.of(peer), snapshot, offset, 1), () -> sent.add(group));
+        slots.request(group, new Load.Chunk(NodeId.of(peer), snapshot, offset, 1), () -> sent.add(group));
     }
 }

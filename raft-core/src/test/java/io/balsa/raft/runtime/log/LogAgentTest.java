@@ -62,7 +62,7 @@ class LogAgentTest {
                 trace.add(
                         input instanceof Input.Persisted persisted
                                 ? "persisted " + persisted.number()
-                                : ((Input.RoomChanged) input).hasRoom() ? "there is room" : "there is no room");
+                                : ((Input.DiskSpaceChanged) input).hasSpace() ? "there is room" : "there is no room");
                 steps.add(input);
             },
             () -> nowNanos,
@@ -227,7 +227,7 @@ class LogAgentTest {
         agent.doWork();
 
         assertThat(transport.takeSent()).isEmpty();
-        assertThat(steps).containsExactly(new Input.Persisted(1), new Input.RoomChanged(false));
+        assertThat(steps).containsExactly(new Input.Persisted(1), new Input.DiskSpaceChanged(false));
     }
 
     @Test
@@ -238,13 +238,14 @@ class LogAgentTest {
         agent.doWork();
         agent.write(ready(2, 3, List.of(), new RequestVoteReply(3, ONE, THREE, true)));
         agent.doWork();
-        assertThat(steps).containsExactly(new Input.Persisted(1), new Input.RoomChanged(false), new Input.Persisted(2));
+        assertThat(steps)
+                .containsExactly(new Input.Persisted(1), new Input.DiskSpaceChanged(false), new Input.Persisted(2));
 
         storage.full(false);
         nowNanos += 1_000_000_000;
         agent.doWork();
 
-        assertThat(steps).endsWith(new Input.RoomChanged(true));
+        assertThat(steps).endsWith(new Input.DiskSpaceChanged(true));
     }
 
     @ParameterizedTest

@@ -238,7 +238,7 @@ public final class CoverageWatch {
         } else if (input instanceof Input.PeerGone gone && core.leader().equals(Optional.of(gone.peer()))) {
             boolean leads = server(gone.peer()).role == RaftRole.LEADER;
             coverage.count(leads ? Counter.LEADERS_FALSELY_GONE : Counter.LEADERS_GONE);
-        } else if (input instanceof Input.RoomChanged room && room.hasRoom()) {
+        } else if (input instanceof Input.DiskSpaceChanged disk && disk.hasSpace()) {
             coverage.count(Counter.DISK_FULL_RECOVERED); // free space is only reported after a full disk
         }
     }

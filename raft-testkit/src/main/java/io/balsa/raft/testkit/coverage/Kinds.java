@@ -100,7 +100,7 @@ final class Kinds implements Input.Handler, Notice.Handler {
     }
 
     @Override
-    public void onRoomChanged(Input.RoomChanged input) {
+    public void onDiskSpaceChanged(Input.DiskSpaceChanged input) {
         coverage.see(Mark.INPUT_ROOM_CHANGED);
     }
 
@@ -120,12 +120,12 @@ final class Kinds implements Input.Handler, Notice.Handler {
     }
 
     @Override
-    public void onPieceLoaded(Input.PieceLoaded input) {
+    public void onChunkLoaded(Input.ChunkLoaded input) {
         coverage.see(Mark.INPUT_PIECE_LOADED);
     }
 
     @Override
-    public void onPieceStored(Input.PieceStored input) {
+    public void onChunkStored(Input.ChunkStored input) {
         coverage.see(Mark.INPUT_PIECE_STORED);
     }
 

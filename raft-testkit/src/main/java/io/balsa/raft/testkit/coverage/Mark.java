@@ -133,7 +133,7 @@ public enum Mark {
     INPUT_READ_REQUESTED,
     /** See {@link io.balsa.raft.core.Input.Persisted}. */
     INPUT_PERSISTED,
-    /** See {@link io.balsa.raft.core.Input.RoomChanged}. */
+    /** See {@link io.balsa.raft.core.Input.DiskSpaceChanged}. */
     INPUT_ROOM_CHANGED,
     /** See {@link io.balsa.raft.core.Input.Loaded}. */
     INPUT_LOADED,
@@ -141,9 +141,9 @@ public enum Mark {
     INPUT_UNREACHABLE,
     /** See {@link io.balsa.raft.core.Input.PeerGone}. */
     INPUT_PEER_GONE,
-    /** See {@link io.balsa.raft.core.Input.PieceLoaded}. */
+    /** See {@link io.balsa.raft.core.Input.ChunkLoaded}. */
     INPUT_PIECE_LOADED,
-    /** See {@link io.balsa.raft.core.Input.PieceStored}. */
+    /** See {@link io.balsa.raft.core.Input.ChunkStored}. */
     INPUT_PIECE_STORED,
     /** See {@link io.balsa.raft.core.Input.SnapshotReceived}. */
     INPUT_SNAPSHOT_RECEIVED,

@@ -17,7 +17,7 @@ final class SessionCounts {
     }
 
     void onApplied(EntryRun run, long index, byte[] answer) {
-        if (run.kind() == EntryKind.SESSION && index > last && !SessionRequest.isOfTheFuture(run.payload(index))) {
+        if (run.kind() == EntryKind.SESSION && index > last && !SessionRequest.hasLaterVersion(run.payload(index))) {
             last = index;
             onAnswer(SessionAnswer.decode(answer));
         }

@@ -61,8 +61,8 @@ final class Fitness {
             while (!unfinished.isEmpty() && unfinished.peek().number <= persisted.number()) {
                 unfinished.remove();
             }
-        } else if (input instanceof Input.RoomChanged room) {
-            isFull = !room.hasRoom();
+        } else if (input instanceof Input.DiskSpaceChanged disk) {
+            isFull = !disk.hasSpace();
         } else if (input instanceof Input.TransferRequested) {
             handsOver = true;
             handedOverNanos = nowNanos;

@@ -51,7 +51,7 @@ public final class FullReplay {
             return;
         }
         boolean ofSession = run.kind() == EntryKind.SESSION;
-        if (index == 1 || (ofSession && SessionRequest.isOfTheFuture(run.payload(index)))) {
+        if (index == 1 || (ofSession && SessionRequest.hasLaterVersion(run.payload(index)))) {
             group = run.payload(index); // the first no-op and activations carry the whole group state
         } else if (ofSession) {
             SessionScope scope = new SessionScope(GroupStates.libraryLevel(group), GroupStates.historyId(group));

@@ -124,7 +124,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
             sessions.clear();
         }
         index = at;
-        if (SessionRequest.isOfTheFuture(run.payload(at))) {
+        if (SessionRequest.hasLaterVersion(run.payload(at))) {
             level = GroupStates.libraryLevel(run.payload(at));
             return;
         }

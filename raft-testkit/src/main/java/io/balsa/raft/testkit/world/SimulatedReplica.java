@@ -260,7 +260,7 @@ final class SimulatedReplica implements Probe {
     }
 
     private static boolean isActivation(EntryRun run) {
-        return run.kind() == EntryKind.SESSION && SessionRequest.isOfTheFuture(run.payload(run.firstIndex()));
+        return run.kind() == EntryKind.SESSION && SessionRequest.hasLaterVersion(run.payload(run.firstIndex()));
     }
 
     @Override

@@ -13,14 +13,14 @@ import java.util.TreeSet;
  * Records each voter's store id in the membership, to detect a voter whose disk was wiped. Such a voter is demoted, and
  * promoted again once it has caught up (ADR 25). The leader makes these changes only while no other is in progress.
  */
-final class StoreKeeper {
+final class StoreTracker {
 
     private final RaftCore core;
     private final RaftLog log;
     private final Leader leader;
     private final long begunNanos;
 
-    StoreKeeper(RaftCore core, Leader leader) {
+    StoreTracker(RaftCore core, Leader leader) {
         this.core = core;
         this.log = core.log();
         this.leader = leader;
@@ -40,7 +40,7 @@ final class StoreKeeper {
     }
 
     /** Whether no change waits only for time to pass. */
-    boolean isSettled() {
+    boolean isIdle() {
         return hasWaited()
                 || log.membership().voters().stream()
                         .allMatch(id -> log.membership().storeOf(id) != 0);
@@ -59,21 +59,21 @@ final class StoreKeeper {
     }
 
     /** The next membership to append, if any: a demotion, a promotion or newly learned store ids, in that order. */
-    Optional<Membership> improvement() {
+    Optional<Membership> nextMembership() {
         Membership membership = log.membership();
-        Optional<Membership> without = withoutForgetful(membership);
-        if (without.isPresent()) {
-            return without;
+        Optional<Membership> demoted = withLostStoreDemoted(membership);
+        if (demoted.isPresent()) {
+            return demoted;
         }
         Optional<Membership> promoted = withPromoted(membership);
         return promoted.isPresent() ? promoted : withNewStores(membership);
     }
 
     /** Demotes a member that has lost its store, and records its new store id. */
-    private Optional<Membership> withoutForgetful(Membership membership) {
+    private Optional<Membership> withLostStoreDemoted(Membership membership) {
         for (Member member : membership.members().values()) {
             Progress follower = leader.follower(member.id());
-            if (follower == null || !follower.isForgetful()) {
+            if (follower == null || !follower.hasLostStore()) {
                 continue;
             }
             Membership renewed = ChangedMembership.with(membership, member.withStore(follower.storeId()));
@@ -81,7 +81,7 @@ final class StoreKeeper {
                 return Optional.of(renewed);
             }
             if (membership.voters().size() > 1) {
-                return Optional.of(moved(renewed, member.id(), false));
+                return Optional.of(withRole(renewed, member.id(), false));
             }
         }
         return Optional.empty();
@@ -91,13 +91,13 @@ final class StoreKeeper {
     private Optional<Membership> withPromoted(Membership membership) {
         for (NodeId id : membership.learners()) {
             if (membership.storeOf(id) != 0 && leader.hasCaughtUp(id)) {
-                return Optional.of(withKnownStores(moved(membership, id, true)));
+                return Optional.of(withKnownStores(withRole(membership, id, true)));
             }
         }
         return Optional.empty();
     }
 
-    private static Membership moved(Membership membership, NodeId id, boolean voter) {
+    private static Membership withRole(Membership membership, NodeId id, boolean voter) {
         SortedSet<NodeId> voters = new TreeSet<>();
         voters.addAll(membership.voters());
         SortedSet<NodeId> learners = new TreeSet<>();
@@ -122,7 +122,7 @@ final class StoreKeeper {
         }
         int known = voters - unknown.size();
         boolean waited = hasWaited();
-        boolean worthIt = found > 0 && (known + found == voters || (waited && known + found > voters / 2));
-        return worthIt ? Optional.of(withKnownStores(membership)) : Optional.empty();
+        boolean due = found > 0 && (known + found == voters || (waited && known + found > voters / 2));
+        return due ? Optional.of(withKnownStores(membership)) : Optional.empty();
     }
 }

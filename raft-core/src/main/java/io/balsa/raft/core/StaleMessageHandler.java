@@ -29,11 +29,11 @@ import io.balsa.raft.storage.LogPosition;
  * not look like a reply to a current request: it names no heartbeat round, log index or snapshot. For the same reason a
  * stale RequestVote gets a PreVoteReply for the old term, which counts in no election.
  */
-final class StaleMessageAnswer implements Message.Handler {
+final class StaleMessageHandler implements Message.Handler {
 
     private final RaftCore core;
 
-    StaleMessageAnswer(RaftCore core) {
+    StaleMessageHandler(RaftCore core) {
         this.core = core;
     }
 
