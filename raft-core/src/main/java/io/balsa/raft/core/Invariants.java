@@ -48,7 +48,7 @@ final class Invariants {
             check(core.votedFor().equals(Optional.of(core.self())), "a leader that did not vote for itself");
         }
         if (core.role() == RaftRole.LEADER || core.role() == RaftRole.CANDIDATE) {
-            check(!core.candidacy().isExpedited(), "who began an election is still in a hurry to ask for one");
+            check(!core.candidacy().isExpedited(), "a candidate or leader is still expediting");
         }
         if (core.role() == RaftRole.CANDIDATE) {
             check(core.votedFor().equals(Optional.of(core.self())), "a candidate that did not vote for itself");

@@ -84,7 +84,7 @@ final class RaftLog {
         return !repairTarget.equals(LogPosition.ZERO);
     }
 
-    /** Whether the storage could not tell how far the log reached, so that any entry of the promised term may be lost. */
+    /** Whether the storage does not know where the log ended, so that any entry of the target's term may be lost. */
     boolean isLossUnbounded() {
         return repairTarget.index() == Long.MAX_VALUE;
     }

@@ -251,6 +251,6 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     @Override
     public void onNodeMessage(NodeMessage message) {
-        throw new AssertionError("the core is not told of " + message);
+        throw new AssertionError("not a message for the core: " + message);
     }
 }

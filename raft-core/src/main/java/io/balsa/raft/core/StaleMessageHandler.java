@@ -69,7 +69,7 @@ final class StaleMessageHandler implements Message.Handler {
 
     @Override
     public void onNodeMessage(NodeMessage message) {
-        throw new AssertionError("the core is not told of " + message);
+        throw new AssertionError("not a message for the core: " + message);
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Objects;
 /**
  * The reply to a {@link HashQuestion}: the sender's hashes of the entries leading up to a checkpoint.
  *
- * @param incarnation the incarnation of the sender's state; see {@link HashReport}
+ * @param incarnation identifies the sender's state; see {@link HashReport}
  * @param span the encoded hashes; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content

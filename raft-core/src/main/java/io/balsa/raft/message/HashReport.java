@@ -7,7 +7,7 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param index the checkpoint
  * @param hash the rolling hash of all entries up to it, and of their results
- * @param incarnation the incarnation of the sender's state; it changes with each restart and whenever the state is replaced
+ * @param incarnation identifies the sender's state; it changes with each restart and state replacement
  */
 public record HashReport(long term, NodeId from, NodeId to, long index, long hash, long incarnation)
         implements NodeMessage {

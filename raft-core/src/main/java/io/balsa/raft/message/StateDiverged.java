@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.NodeId;
  * Reports that a server's state machine differs from the majority's. The leader sends it to that server, which
  * quarantines itself. The server sends it back in reply, and to every later leader.
  *
- * @param incarnation the incarnation of the diverged state (see {@link HashReport}); the message applies to no other
+ * @param incarnation identifies the diverged state (see {@link HashReport}); the message applies to no other
  * @param server the diverged server
  * @param index the checkpoint at which the divergence was found
  * @param firstIndex a lower bound on the first entry with a different result

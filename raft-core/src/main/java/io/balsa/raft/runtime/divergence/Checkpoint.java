@@ -5,7 +5,7 @@ import io.balsa.raft.divergence.HashSpan;
 /**
  * This node's result hash at a checkpoint index.
  *
- * @param incarnation the state's incarnation: see {@link Quarantine#incarnation}
+ * @param incarnation see {@link Quarantine#incarnation}
  * @param span the hashes leading up to {@code index}
  */
 public record Checkpoint(long incarnation, long index, long hash, HashSpan span) {}
