@@ -35,7 +35,7 @@ class MemberTest {
     }
 
     @Test
-    @DisplayName("reads as its id and its address")
+    @DisplayName("prints as its id and address")
     void readsAsIdAndAddress() {
         assertThat(Member.of(3, "http://10.0.0.3:7001")).hasToString("n3=http://10.0.0.3:7001");
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("The encoding of a membership")
 class MembershipEncodingTest {
 
-    /** Voter 2, outgoing voters 1 and 2, learner 1, each part by itself. */
+    /** Voter 2, outgoing voters 1 and 2, and learner 1, with one string per field. */
     private static final List<String> GOLDEN = List.of(
             "02", // format
             "00000002", // members
@@ -38,13 +38,13 @@ class MembershipEncodingTest {
     private static final String GOLDEN_HEX = String.join("", GOLDEN);
 
     @Test
-    @DisplayName("is these bytes, now and for ever")
+    @DisplayName("encodes to the golden bytes")
     void encodesToTheGoldenBytes() {
         assertThat(hex(goldenMembership().encode())).isEqualTo(GOLDEN_HEX);
     }
 
     @Test
-    @DisplayName("of old is still understood")
+    @DisplayName("decodes from the golden bytes")
     void decodesTheGoldenBytes() {
         assertThat(Membership.decode(bytes(GOLDEN_HEX))).isEqualTo(goldenMembership());
     }
@@ -61,14 +61,14 @@ class MembershipEncodingTest {
     }
 
     @ParameterizedTest
-    @DisplayName("gives the membership back")
+    @DisplayName("round-trips")
     @MethodSource("memberships")
-    void givesTheMembershipBack(Membership membership) {
+    void roundTrips(Membership membership) {
         assertThat(Membership.decode(membership.encode())).isEqualTo(membership);
     }
 
     @Test
-    @DisplayName("is refused at every length but its own")
+    @DisplayName("is rejected when truncated")
     void refusesTruncatedBytes() {
         byte[] whole = bytes(GOLDEN_HEX);
 
@@ -79,67 +79,67 @@ class MembershipEncodingTest {
     }
 
     @Test
-    @DisplayName("is refused with a byte too many")
+    @DisplayName("is rejected with a trailing byte")
     void refusesAByteTooMany() {
         refuses(GOLDEN_HEX + "00", "1 trailing bytes after a membership");
     }
 
     @Test
-    @DisplayName("is refused in a format of the future")
+    @DisplayName("is rejected with an unknown format version")
     void refusesAnUnknownFormat() {
         refuses(golden(0, "03"), "not a membership: format 3, 2 members");
     }
 
     @Test
-    @DisplayName("is refused without members")
+    @DisplayName("is rejected without members")
     void refusesNoMembers() {
         refuses("02" + "00000000", "not a membership: format 2, 0 members");
     }
 
     @Test
-    @DisplayName("is refused with more members than there may be, before room is made for them")
+    @DisplayName("is rejected with too many members, before any allocation")
     void refusesTooManyMembers() {
         refuses(golden(1, "7fffffff"), "not a membership: format 2, 2147483647 members");
     }
 
     @Test
-    @DisplayName("is refused when a node has the id 0")
+    @DisplayName("is rejected when a node has the id 0")
     void refusesTheIdZero() {
         refuses(golden(2, "0000000000000000"), "a node id is a positive number");
     }
 
     @Test
-    @DisplayName("is refused when a member has no role")
+    @DisplayName("is rejected when a member has no role")
     void refusesNoRole() {
         refuses(golden(3, "00"), "roles are assigned to [n2] but members are [n1, n2]");
     }
 
     @Test
-    @DisplayName("is refused when a member has a role of the future")
+    @DisplayName("is rejected when a member has an unknown role")
     void refusesAnUnknownRole() {
         refuses(golden(3, "0e"), "non-canonical encoding of membership");
     }
 
     @Test
-    @DisplayName("is refused when an address is blank")
+    @DisplayName("is rejected when an address is blank")
     void refusesABlankAddress() {
         refuses(golden(5, "0001" + "20"), "the address of n1");
     }
 
     @Test
-    @DisplayName("is refused when an address is not UTF-8")
+    @DisplayName("is rejected when an address is not UTF-8")
     void refusesBrokenUtf8() {
         refuses(golden(9, "0002" + "c3ff"), "non-canonical encoding of membership");
     }
 
     @Test
-    @DisplayName("is refused when it names a member twice")
+    @DisplayName("is rejected when it names a member twice")
     void refusesAMemberNamedTwice() {
         refuses(golden(6, "0000000000000001"), "");
     }
 
     @Test
-    @DisplayName("is refused when its members do not ascend")
+    @DisplayName("is rejected when its members do not ascend")
     void refusesMembersOutOfOrder() {
         String second = "0000000000000002" + "01" + NO_STORE + "0001" + "62";
         String first = "0000000000000001" + "01" + NO_STORE + "0001" + "61";
@@ -148,7 +148,7 @@ class MembershipEncodingTest {
     }
 
     @Test
-    @DisplayName("is either refused as an illegal argument or gives its bytes back, whichever byte is changed")
+    @DisplayName("is rejected or round-trips, whichever byte is changed")
     void survivesEveryChangedByte() {
         byte[] golden = bytes(GOLDEN_HEX);
 
@@ -156,24 +156,24 @@ class MembershipEncodingTest {
             for (int flip = 1; flip < 256; flip++) {
                 byte[] changed = golden.clone();
                 changed[at] ^= (byte) flip;
-                assertThatItIsRefusedOrGivenBack(changed);
+                assertRejectedOrRoundTrips(changed);
             }
         }
     }
 
     @Test
-    @DisplayName("is either refused as an illegal argument or gives its bytes back, whatever the bytes")
+    @DisplayName("is rejected or round-trips for random bytes")
     void survivesGarbage() {
         SplittableRandom random = new SplittableRandom(4);
 
         for (int i = 0; i < 10_000; i++) {
             byte[] garbage = new byte[random.nextInt(64)];
             random.nextBytes(garbage);
-            assertThatItIsRefusedOrGivenBack(garbage);
+            assertRejectedOrRoundTrips(garbage);
         }
     }
 
-    private static void assertThatItIsRefusedOrGivenBack(byte[] bytes) {
+    private static void assertRejectedOrRoundTrips(byte[] bytes) {
         try {
             assertThat(Membership.decode(bytes).encode()).isEqualTo(bytes);
         } catch (IllegalArgumentException e) {

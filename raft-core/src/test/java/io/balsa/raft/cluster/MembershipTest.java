@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class MembershipTest {
 
     @Test
-    @DisplayName("in which everybody votes has neither outgoing voters nor learners")
+    @DisplayName("of voters only has neither outgoing voters nor learners")
     void ofVoters() {
         Membership membership = Membership.ofVoters(List.of(Member.of(2, "host-2"), Member.of(1, "host-1")));
 
@@ -50,7 +50,7 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("has a voter that is being demoted as a voter still, not as a learner")
+    @DisplayName("treats a voter that is being demoted as a voter, not a learner")
     void aDemotedVoterStillVotes() {
         Membership joint = new Membership(members(1, 2), ids(1), ids(1, 2), ids(2));
 
@@ -75,8 +75,8 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("finds nobody under an id that is not a member's")
-    void findsNobody() {
+    @DisplayName("finds no member for an unknown id")
+    void findsNoUnknownMember() {
         assertThat(Membership.ofVoters(List.of(Member.of(1, "a"))).member(NodeId.of(2)))
                 .isEmpty();
     }
@@ -90,7 +90,7 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("has no voter of unknown address")
+    @DisplayName("rejects a voter that is not a member")
     void refusesARoleWithoutMember() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Membership(members(1), ids(1, 2), ids(), ids()))
@@ -106,7 +106,7 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("has nobody as voter and learner at once")
+    @DisplayName("rejects a member that is both voter and learner")
     void refusesAVoterThatLearns() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Membership(members(1, 2), ids(1, 2), ids(), ids(2)))

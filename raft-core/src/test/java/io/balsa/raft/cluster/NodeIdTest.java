@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The name of a server")
+@DisplayName("A node id")
 class NodeIdTest {
 
     @ParameterizedTest(name = "{0} is refused")
@@ -24,7 +24,7 @@ class NodeIdTest {
     }
 
     @Test
-    @DisplayName("may be the largest number there is")
+    @DisplayName("may be Long.MAX_VALUE")
     void takesTheLargestNumber() {
         assertThat(NodeId.of(Long.MAX_VALUE).value()).isEqualTo(Long.MAX_VALUE);
     }
@@ -46,7 +46,7 @@ class NodeIdTest {
     }
 
     @Test
-    @DisplayName("reads as n and its number")
+    @DisplayName("prints as n and its number")
     void readsAsN() {
         assertThat(NodeId.of(7)).hasToString("n7");
     }

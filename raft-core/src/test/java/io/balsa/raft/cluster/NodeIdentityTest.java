@@ -25,7 +25,7 @@ class NodeIdentityTest {
     }
 
     @ParameterizedTest(name = "[{0}] is refused")
-    @DisplayName("has no cluster of any other name")
+    @DisplayName("rejects any other cluster name")
     @ValueSource(
             strings = {"", "a b", "a/b", "ä", "a\n", "01234567890123456789012345678901234567890123456789012345678901234"
             })
@@ -49,7 +49,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    @DisplayName("reads as cluster, node and store")
+    @DisplayName("prints as cluster, node and store")
     void readsAsItsParts() {
         assertThat(new NodeIdentity("orders", NodeId.of(1), 255)).hasToString("orders/n1/ff");
     }

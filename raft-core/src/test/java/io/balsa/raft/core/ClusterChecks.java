@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What must hold between the servers of a cluster (figure 3.2), with a memory that no server has. */
+/** Checks the safety properties of figure 3.2 across servers, against the cluster's whole history. */
 final class ClusterChecks {
 
-    /** What a server was when it was last looked at as a leader. */
+    /** A leader's log when it was last checked. */
     private record Reign(long term, long lastIndex, long chain) {}
 
     private record Decision(NodeId leader, long commitIndex) {}
@@ -35,8 +35,8 @@ final class ClusterChecks {
     private final List<Committed> committed = new ArrayList<>();
     private final Map<NodeId, Reign> reigns = new TreeMap<>();
     private final Map<Decision, Ruling> committing = new HashMap<>();
-    private final Map<NodeId, Long> leading = new HashMap<>(); // the term that it leads, or led until just now
-    private final Map<NodeId, Membership> ruledBefore = new HashMap<>(); // when it was last looked at
+    private final Map<NodeId, Long> leading = new HashMap<>(); // the latest term that each server led
+    private final Map<NodeId, Membership> ruledBefore = new HashMap<>(); // at the previous check
     private final Map<NodeId, List<TestDisk>> lostDisks = new HashMap<>();
     private final MembershipChecks memberships = new MembershipChecks();
     private final Map<Long, Long> reads = new TreeMap<>();
@@ -78,11 +78,11 @@ final class ClusterChecks {
         return reads.keySet();
     }
 
-    /** Election safety, and who commits what: "at most one leader can be elected in a given term". */
+    /** Checks that "at most one leader can be elected in a given term", and records which leader commits what. */
     void afterStep(TestServer server) {
         RaftCore core = server.core();
         boolean leads = core.role() == RaftRole.LEADER;
-        // Who has removed itself leads no more in the moment in which that is committed.
+        // A leader that removes itself steps down in the step that commits the removal.
         boolean led = Long.valueOf(core.currentTerm()).equals(leading.get(server.self()));
         if (leads) {
             leading.put(server.self(), core.currentTerm());
@@ -97,7 +97,7 @@ final class ClusterChecks {
             }
         }
         if (leads || led) {
-            // Noted now: it may lead no more when its work is looked at.
+            // Record this now: the server may have stepped down before its output is checked.
             if (core.commitIndex() > committedIndex()
                     && !committing.containsKey(new Decision(server.self(), core.commitIndex()))) {
                 committing.put(
@@ -112,7 +112,7 @@ final class ClusterChecks {
         memberships.afterStep(server);
     }
 
-    /** Whoever leads has the votes of a quorum of its membership, from the stores that the membership knows. */
+    /** A leader must have the votes of a quorum, cast from the stores that its membership records. */
     private void election(RaftCore core) {
         Membership membership = core.membership();
         boolean elected = MembershipChecks.isQuorum(
@@ -128,7 +128,7 @@ final class ClusterChecks {
         }
     }
 
-    /** All the rest, when the log that the core speaks of is the one that was handed to the disk. */
+    /** Checks the log properties, once the core's writes have been handed to the disk. */
     void afterWork(TestServer server) {
         TestDisk log = server.written();
         RaftCore core = server.core();
@@ -205,13 +205,13 @@ final class ClusterChecks {
         }
     }
 
-    /** By the membership that the leader had then, or the one just before: it may have appended one at once. */
+    /** Accepts the leader's membership at the commit or the previous one, because a commit may trigger the next. */
     private boolean isDurableOnQuorum(Ruling ruling, long index, long chain) {
         return MembershipChecks.isQuorum(ruling.membership, id -> isDurableOn(id, index, chain))
                 || MembershipChecks.isQuorum(ruling.before, id -> isDurableOn(id, index, chain));
     }
 
-    /** What was acknowledged before a disk was lost counts: whoever lost it is not asked for its vote any more. */
+    /** Entries on a disk that was lost later still count, because its server no longer votes. */
     private boolean isDurableOn(NodeId id, long index, long chain) {
         return servers.stream()
                         .filter(server -> server.self().equals(id))
@@ -239,7 +239,7 @@ final class ClusterChecks {
         });
     }
 
-    /** What is acknowledged to the leader of a term is durable and the same there. */
+    /** Acknowledged entries must be durable, and match the leader's. */
     void onAccepted(TestServer follower, AppendEntriesAccepted reply) {
         long index = reply.matchIndex();
         for (TestServer leader : servers) {
@@ -267,7 +267,7 @@ final class ClusterChecks {
         readsServed++;
     }
 
-    /** A lease is as good as a round of heartbeats. */
+    /** A lease read must meet the same condition as a quorum read. */
     void onLeaseReady(Notice.LeaseReady notice) {
         onReadReady(new Notice.ReadReady(notice.read(), notice.index()));
         leaseReads++;
@@ -279,7 +279,7 @@ final class ClusterChecks {
         }
     }
 
-    /** Whoever asked has crashed. */
+    /** Discards the reads of a crashed server. */
     void forgetReads(Set<Long> ofServer) {
         reads.keySet().removeAll(ofServer);
     }

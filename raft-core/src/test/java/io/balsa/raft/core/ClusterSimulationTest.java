@@ -9,7 +9,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole clusters of cores under faults: the properties of figure 3.2 always, progress when the faults are over. */
+/** Runs clusters of cores under faults. Safety (figure 3.2) must always hold, and progress must resume afterwards. */
 @DisplayName("A cluster of cores")
 class ClusterSimulationTest {
 
@@ -19,7 +19,7 @@ class ClusterSimulationTest {
 
     @Tag("long")
     @Test
-    @DisplayName("keeps its promises under loss, repetition, cuts, crashes and changes, and works again afterwards")
+    @DisplayName("stays safe under message loss, duplication, partitions, crashes and changes, and recovers")
     void survives() {
         var counts = new SimulationCounts();
 
@@ -47,9 +47,9 @@ class ClusterSimulationTest {
         return run(seed, anyMembership(random), random);
     }
 
-    private static SimulatedCluster run(long seed, Membership founding, Random random) {
-        int servers = founding.members().size() + random.nextInt(3);
-        SimulatedCluster cluster = new SimulatedCluster(seed, founding, servers, settings(random));
+    private static SimulatedCluster run(long seed, Membership initialMembership, Random random) {
+        int servers = initialMembership.members().size() + random.nextInt(3);
+        SimulatedCluster cluster = new SimulatedCluster(seed, initialMembership, servers, settings(random));
         try {
             cluster.chaos(3_000);
             cluster.heal();
@@ -63,7 +63,7 @@ class ClusterSimulationTest {
         }
     }
 
-    /** All members get to have everything, and nothing stays half done. */
+    /** All members commit a new entry, and no request or joint membership is left pending. */
     private static void converges(SimulatedCluster cluster) {
         long committed = cluster.checks().committedIndex();
         cluster.propose(leader(cluster));
@@ -72,18 +72,18 @@ class ClusterSimulationTest {
         }
 
         assertThat(cluster.lowestCommitIndex())
-                .as("committed everywhere" + cluster.inWords())
+                .as("committed everywhere" + cluster.describe())
                 .isGreaterThan(committed);
         assertThat(cluster.checks().openReads()).as("reads without an answer").isEmpty();
         assertThat(leader(cluster).core().membership().isJoint())
-                .as("the joint phase goes on" + cluster.inWords())
+                .as("the joint phase goes on" + cluster.describe())
                 .isFalse();
         assertThat(cluster.operator().waitsForNothing())
                 .as("requests without an answer")
                 .isTrue();
     }
 
-    /** What waits to be read is answered after the first commit, which takes long if little is sent at a time. */
+    /** Pending reads complete only after the first commit, which a small send window can delay. */
     private static boolean hasAnsweredSince(SimulatedCluster cluster, long committed) {
         return cluster.lowestCommitIndex() > committed
                 && cluster.checks().openReads().isEmpty();
@@ -97,11 +97,11 @@ class ClusterSimulationTest {
         }
 
         assertThat(cluster.operator().changes())
-                .as("changes" + cluster.inWords())
+                .as("changes" + cluster.describe())
                 .isGreaterThan(changes);
     }
 
-    /** Whoever is removed has fallen silent, and nobody else has a reason to speak. */
+    /** No server campaigns any more, including the removed ones. */
     private static void isQuiet(SimulatedCluster cluster) {
         cluster.runFor(600 * MILLI);
         long term = leader(cluster).core().currentTerm();
@@ -112,7 +112,7 @@ class ClusterSimulationTest {
     }
 
     private static SimulatedNode leader(SimulatedCluster cluster) {
-        return cluster.leader().orElseThrow(() -> new AssertionError("nobody leads: " + cluster.inWords()));
+        return cluster.leader().orElseThrow(() -> new AssertionError("nobody leads: " + cluster.describe()));
     }
 
     private static CoreSettings settings(Random random) {

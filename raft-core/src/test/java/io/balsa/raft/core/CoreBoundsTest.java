@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What a core may hold and send at most, where a bound once was missing or wrong. */
+/** Checks the bounds on the memory that a core holds and the messages that it sends. */
 class CoreBoundsTest {
 
     private static final NodeId N1 = NodeId.of(1);
@@ -86,12 +86,12 @@ class CoreBoundsTest {
     }
 
     @Test
-    void aLeaderWhoseDiskStallsDoesNotGatherEntriesWithoutBound() {
+    void aLeaderWithAStalledDiskBoundsItsPendingEntries() {
         RaftCore core = core(settings(64 * KIB, 16 * KIB, 16 * KIB), empty());
         elect(core);
         long durable = core.durableIndex();
 
-        // The followers' disks work, its own does not: no Persisted comes any more.
+        // The followers keep acknowledging, but the leader's disk never completes another write.
         for (int batch = 1; batch <= 1000; batch++) {
             core.step(new Input.Proposed(batch, List.of(new byte[KIB])));
             core.takeReady();
@@ -106,7 +106,7 @@ class CoreBoundsTest {
     }
 
     @Test
-    void aMessageCountsTheTableOfItsRunToo() {
+    void theBatchLimitIncludesTheOffsetTable() {
         RaftCore core = core(settings(KIB, 1 << 20, 1 << 20), empty());
         elect(core);
 
@@ -117,7 +117,7 @@ class CoreBoundsTest {
     }
 
     @Test
-    void loadedRunsNeverMakeAMessageThatNoFrameCanCarry() {
+    void loadedRunsNeverExceedTheFrameLimit() {
         int batch = 4 << 20;
         StoredState stored = new StoredState(
                 IDENTITY,
@@ -133,7 +133,7 @@ class CoreBoundsTest {
         Load.Entries load = (Load.Entries) core.takeReady().loads().get(0);
         assertThat(load.fromIndex()).isEqualTo(1);
 
-        // What FileStorage returns for this load: it stops when maxBytes are reached, not before.
+        // FileStorage returns both runs for this load, because it stops only after reaching maxBytes.
         EntryRun one = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[batch - 33]));
         EntryRun two = EntryRun.of(2, 1, EntryKind.COMMAND, List.of(new byte[batch]));
         core.step(new Input.Loaded(N3, List.of(one, two)));
@@ -156,13 +156,13 @@ class CoreBoundsTest {
     }
 
     @Test
-    void readRoundsDoNotSendTheSameProbeAgainAndAgain() {
+    void readRoundsDoNotResendAProbe() {
         RaftCore core = core(settings(64 * KIB, 1 << 20, 1 << 20), empty());
         elect(core);
         core.step(new Input.Proposed(1, List.of(new byte[32 * KIB])));
         core.takeReady();
 
-        // n3 is there and answers heartbeats, but its disk takes a moment; no time passes.
+        // n3 replies to heartbeats but has not persisted the entries yet. No time passes.
         long resent = 0;
         for (int read = 1; read <= 100; read++) {
             core.step(new Input.ReadRequested(read));
@@ -179,7 +179,7 @@ class CoreBoundsTest {
     }
 
     @Test
-    void entriesThatWereLetGoAreNotHeld() {
+    void evictedEntriesCanBeCollected() {
         RecentEntries recent = new RecentEntries(KIB);
         List<WeakReference<EntryRun>> appended = new ArrayList<>();
         for (int index = 1; index <= 60; index++) {

@@ -13,16 +13,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Stories of clusters: each file tells what happens, and below {@code ----} what came of it. After a change that is meant,
- * {@code -Dgolden.rewrite=true} writes what comes of it now; read the difference before you believe it.
+ * Runs the golden scripts. Each file holds commands, with their expected output below {@code ----}. After an intended
+ * change, {@code -Dgolden.rewrite=true} regenerates the output; review the diff.
  */
-@DisplayName("The story")
+@DisplayName("A golden script")
 class GoldenTest {
 
     private static final Path FOLDER = Path.of("src", "test", "resources", "golden");
     private static final String DIVIDER = "----";
 
-    static Stream<String> stories() throws IOException {
+    static Stream<String> scripts() throws IOException {
         try (Stream<Path> files = Files.walk(FOLDER)) {
             return files
                     .filter(file -> file.toString().endsWith(".txt"))
@@ -34,49 +34,49 @@ class GoldenTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("stories")
-    @DisplayName("goes as it was told")
-    void goesAsTold(String name) throws IOException {
+    @MethodSource("scripts")
+    @DisplayName("produces its recorded output")
+    void producesItsRecordedOutput(String name) throws IOException {
         Path file = FOLDER.resolve(name);
-        List<String> told = Files.readAllLines(file);
+        List<String> expected = Files.readAllLines(file);
 
-        List<String> happened = perform(told);
+        List<String> actual = perform(expected);
 
         if (Boolean.getBoolean("golden.rewrite")) {
-            Files.write(file, happened);
+            Files.write(file, actual);
         } else {
-            assertThat(happened).isEqualTo(told);
+            assertThat(actual).isEqualTo(expected);
         }
     }
 
-    /** The story with what comes of it now: scenes are parted by empty lines, each with its output after a divider. */
-    private static List<String> perform(List<String> told) {
+    /** Runs a script and returns it with the actual output. Blank lines separate its blocks. */
+    private static List<String> perform(List<String> expected) {
         ScriptedCluster cluster = new ScriptedCluster();
-        List<String> happened = new ArrayList<>();
+        List<String> actual = new ArrayList<>();
         List<String> output = new ArrayList<>();
         boolean inOutput = false;
-        for (String line : told) {
+        for (String line : expected) {
             if (line.isBlank()) {
-                endOfScene(happened, output);
+                endOfBlock(actual, output);
                 inOutput = false;
-                happened.add(line);
+                actual.add(line);
             } else if (line.equals(DIVIDER)) {
                 inOutput = true;
             } else if (!inOutput) {
-                happened.add(line);
+                actual.add(line);
                 if (!line.startsWith("#")) {
                     output.addAll(cluster.run(line));
                 }
             }
         }
-        endOfScene(happened, output);
-        return happened;
+        endOfBlock(actual, output);
+        return actual;
     }
 
-    private static void endOfScene(List<String> happened, List<String> output) {
+    private static void endOfBlock(List<String> actual, List<String> output) {
         if (!output.isEmpty()) {
-            happened.add(DIVIDER);
-            happened.addAll(output);
+            actual.add(DIVIDER);
+            actual.addAll(output);
             output.clear();
         }
     }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** What must hold of memberships (chapter 4): which is in effect, and from which one a leader goes to which. */
+/** Checks the rules of chapter 4: which membership is in effect, and which transitions a leader may make. */
 final class MembershipChecks {
 
     private record Seen(long term, long index, Membership membership) {}
@@ -24,7 +24,9 @@ final class MembershipChecks {
         return joints;
     }
 
-    /** "A leader must not append a new configuration entry until the previous one is committed", and how they differ. */
+    /**
+     * "A leader must not append a new configuration entry until the previous one is committed"; quorums must overlap.
+     */
     void afterStep(TestServer server) {
         RaftCore core = server.core();
         if (core.role() != RaftRole.LEADER) {
@@ -57,14 +59,14 @@ final class MembershipChecks {
 
     /** "A server always uses the latest configuration in its log." */
     void afterWork(TestServer server) {
-        Membership inLog = server.written().membership(server.founding());
+        Membership inLog = server.written().membership(server.initialMembership());
         require(
                 server.core().membership().equals(inLog),
                 server,
                 "uses " + server.core().membership() + " but its log says " + inLog);
     }
 
-    /** Whether every quorum of the one has a server in common with every quorum of the other. */
+    /** Whether every quorum of one membership intersects every quorum of the other. */
     static boolean haveCommonServers(Membership one, Membership other) {
         SortedSet<NodeId> all = new TreeSet<>(one.members().keySet());
         all.addAll(other.members().keySet());
@@ -79,7 +81,7 @@ final class MembershipChecks {
         return true;
     }
 
-    /** A majority of the voters, and one of the outgoing voters if there are any; written down once more, naively. */
+    /** A naive quorum check, independent of {@link Quorum}. */
     static boolean isQuorum(Membership membership, Predicate<NodeId> chosen) {
         long voters = membership.voters().stream().filter(chosen).count();
         long outgoing = membership.outgoingVoters().stream().filter(chosen).count();

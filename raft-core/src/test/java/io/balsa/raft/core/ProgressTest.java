@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a leader may send to one follower. */
-@DisplayName("A follower as its leader knows it")
+/** Checks the flow control for one follower. */
+@DisplayName("A follower's progress")
 class ProgressTest {
 
     private static final SnapshotInfo SNAPSHOT =
@@ -31,7 +31,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("gets one message while it is probed, and no more until it answers")
+    @DisplayName("allows one probe until the follower replies")
     void probesWithOneMessage() {
         Progress follower = probing(5);
 
@@ -42,7 +42,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("gets a stream once it has accepted")
+    @DisplayName("switches to pipelining when a probe is accepted")
     void replicatesWhenAccepted() {
         Progress follower = probing(5);
         follower.sent(7, 10);
@@ -55,8 +55,8 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("gets no more messages than may be on their way")
-    void isPausedWhenFull() {
+    @DisplayName("pauses at the window's message limit")
+    void pausesAtTheMessageLimit() {
         Progress follower = replicating(4);
 
         follower.sent(5, 10);
@@ -70,8 +70,8 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("gets no more bytes than may be on their way")
-    void isPausedWhenHeavy() {
+    @DisplayName("pauses at the window's byte limit")
+    void pausesAtTheByteLimit() {
         Progress follower = replicating(4);
 
         follower.sent(5, 100);
@@ -80,7 +80,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("is probed again from the agreement when it rejects")
+    @DisplayName("probes from the hinted index after a rejection")
     void probesAgain() {
         Progress follower = replicating(4);
         follower.sent(9, 10);
@@ -94,7 +94,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("goes back by one at least, and never below what it has")
+    @DisplayName("backs up by at least one entry, but never below the match index")
     void goesBackWithinBounds() {
         Progress above = probing(9);
         Progress below = replicating(4);
@@ -108,7 +108,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("is not moved by a rejection that is old")
+    @DisplayName("ignores a stale rejection")
     void ignoresAnOldRejection() {
         Progress probing = probing(9);
         Progress replicating = replicating(4);
@@ -119,7 +119,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("has stalled if it answers nothing while something is on its way")
+    @DisplayName("reports a stall only while entries are in flight")
     void stalls() {
         Progress follower = replicating(4);
         follower.sent(5, 10);
@@ -132,7 +132,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("gets nothing while old entries are loaded for it, nor twice the same load")
+    @DisplayName("pauses during a load, and accepts its result once")
     void waitsForALoad() {
         Progress follower = replicating(4);
 
@@ -145,7 +145,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("gets nothing while it needs a snapshot, and is probed when it has what it needed")
+    @DisplayName("pauses during a snapshot transfer, and probes afterwards")
     void needsASnapshot() {
         Progress follower = probing(3);
 
@@ -160,7 +160,7 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("confirms rounds that only grow")
+    @DisplayName("never lowers the confirmed round")
     void confirmsRounds() {
         Progress follower = probing(3);
 

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Majorities against counting by hand, for all small memberships. */
+/** Compares quorums with naive counting, for all small memberships. */
 @DisplayName("A quorum")
 class QuorumTest {
 
@@ -69,7 +69,7 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("is impossible when those who did not fail are none")
+    @DisplayName("is impossible when the remaining voters do not form one")
     void isImpossible() {
         for (Membership membership : memberships()) {
             forEachSubset(failing -> {
@@ -83,7 +83,7 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("has reached the highest value that all of one have")
+    @DisplayName("has reached the highest value that a majority of each half has")
     void reachesAValue() {
         long[] values = new long[SERVERS];
         for (Membership membership : memberships()) {
@@ -113,7 +113,7 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("is won with a majority of answers, one of each voter, and lost without")
+    @DisplayName("of votes counts each voter once, and no learner")
     void ballot() {
         Membership membership = Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L));
         Ballot ballot = new Ballot();

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The log against a plain list, with what leaders of growing terms may send. */
+/** Compares the log with a plain list, under random requests from leaders of increasing terms. */
 @DisplayName("The log")
 class RaftLogTest {
 
@@ -26,7 +26,7 @@ class RaftLogTest {
                 200);
     }
 
-    /** Entries of a later leader that go on from a prefix of {@code model}, as one run for each term. */
+    /** Entries from a later leader that continue a prefix of {@code model}. */
     private static List<EntryRun> request(Random random, List<LogEntry> model, LogPosition base, long term) {
         int keep = random.nextInt(model.size() + 1);
         int from = random.nextInt(keep + 1);
@@ -45,7 +45,7 @@ class RaftLogTest {
         return runs;
     }
 
-    /** The rule of figure 3.1, word by word. */
+    /** A literal implementation of the rule in figure 3.1. */
     private static void naiveMerge(List<LogEntry> model, LogPosition base, List<EntryRun> runs) {
         for (EntryRun run : runs) {
             for (LogEntry entry : run.entries()) {
@@ -61,7 +61,7 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("merges as figure 3.1 says, and what it hands to the disk is what it has")
+    @DisplayName("merges entries as in figure 3.1, and writes the same entries to disk")
     void mergesLikeAList() {
         for (long seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
@@ -98,8 +98,8 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("says what was deleted, so that nothing is acknowledged of it")
-    void saysWhatWasDeleted() {
+    @DisplayName("returns the first truncated index, so that acknowledgements can be dropped")
+    void returnsTheFirstTruncatedIndex() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
 
@@ -111,8 +111,8 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("is durable only as far as no entry was replaced since its write began")
-    void isNotFooledByOldWrites() {
+    @DisplayName("does not count a write of replaced entries as durable")
+    void ignoresWritesOfReplacedEntries() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
         log.takeUnwritten(1);
@@ -128,8 +128,8 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("is less durable than it was when durable entries are replaced")
-    void takesDurabilityBack() {
+    @DisplayName("lowers the durable index when durable entries are replaced")
+    void lowersTheDurableIndex() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
         log.takeUnwritten(1);
@@ -141,7 +141,7 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("stops rather than replace what is committed")
+    @DisplayName("throws rather than replace a committed entry")
     void keepsWhatIsCommitted() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b"));
@@ -151,7 +151,7 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("uses the latest membership in it, and goes back to the one before when that is deleted")
+    @DisplayName("uses its latest membership, and restores the previous one on truncation")
     void rollsAMembershipBack() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         byte[] five = Setup.cluster(5).server(1).core().membership().encode();
@@ -167,7 +167,7 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("finds the membership again when it is opened")
+    @DisplayName("recovers its membership from the storage")
     void remembersItsMembership() {
         TestDisk disk = new TestDisk(LogPosition.ZERO);
         byte[] four = Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)).encode();

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A cluster that does what a script says, one command a line. Messages wait in the network until they are delivered, and
+ * A cluster driven by a script of one command per line. Messages wait in the network until they are delivered, and
  * writes wait at the disk until they are persisted.
  *
  * <pre>
- *   nodes 3                  servers 1 to 3, all voters; first of all
- *   learners 4               further servers that only learn; before nodes
+ *   nodes 3                  servers 1 to 3, all voters; before the commands below
+ *   learners 4               further servers as learners; before nodes
  *   no-prevote               elections begin at once; before nodes
  *   stores                   the membership knows the store of each voter; before nodes
- *   strangers 4              further servers that are no members; after nodes
+ *   strangers 4              further servers that are not members; after nodes
  *   batch 1                  how many bytes of entries go into one message; before nodes
  *   history 2 1 1 3          server 2 has entries of these terms; before anything happens
  *   term 2 5                 server 2 remembers this term; before anything happens
@@ -37,20 +37,20 @@ import java.util.function.Predicate;
  *   propose 1 x y            commands
  *   read 1                   a read
  *   change 1 voter:4 learner:5 promote:6 demote:2 remove:3
- *                            an operator wants all that of server 1
- *   transfer 1 2             an operator wants server 2 to lead in the place of 1
+ *                            requests this change from server 1
+ *   transfer 1 2             transfers leadership from server 1 to 2
  *   snapshot 1 7 250         server 1 takes a snapshot as of entry 7, of 250 bytes
- *   store 1                  pieces of a snapshot that have come to server 1 are stored
+ *   store 1                  server 1 stores the snapshot chunks that it received
  *   wipe 1                   like restart, but with an empty disk
- *   persist, persist 1       what waits at the disk of all or one is written, in one sync
- *   persist 1 2              the oldest two writes that wait there
- *   slow 1                   its disk writes only when it is told to by its number
+ *   persist, persist 1       syncs the pending writes of all servers, or of one
+ *   persist 1 2              syncs the oldest two pending writes of server 1
+ *   slow 1                   server 1 syncs only on a persist that names it
  *   load 1                   old entries that a leader asked for are read
- *   deliver, deliver 1->2    what is in the network, or a part of it, arrives; so do drop, duplicate
- *   crash 1, restart 1       what is not persisted is lost
- *   isolate 1, heal          what is sent from or to a server is lost, until healed
+ *   deliver, deliver 1->2    delivers all messages, or one link's; likewise drop and duplicate
+ *   crash 1, restart 1       loses unsynced writes
+ *   isolate 1, heal          drops a server's messages until healed
  *   stabilize                persist and deliver until nothing happens
- *   log 1, status, network   what there is
+ *   log 1, status, network   prints the state
  * </pre>
  */
 final class ScriptedCluster {
@@ -69,7 +69,7 @@ final class ScriptedCluster {
     private long lastRequest;
     private long lastStore = 900;
 
-    /** Does one command and says what came of it. */
+    /** Runs one command and returns its output. */
     List<String> run(String line) {
         String[] words = line.strip().split("\\s+", -1);
         String[] rest = Arrays.copyOfRange(words, 1, words.length);
@@ -97,7 +97,7 @@ final class ScriptedCluster {
             }
             case "snapshot" ->
                 each(rest[0], server -> server.takesSnapshot(Long.parseLong(rest[1]), Long.parseLong(rest[2])));
-            case "store" -> each(rest[0], TestServer::storesPieces);
+            case "store" -> each(rest[0], TestServer::storesChunks);
             case "wipe" -> wipe(Long.parseLong(rest[0]));
             case "read" -> each(rest[0], server -> server.happens(new Input.ReadRequested(++lastRead)));
             case "persist" -> persist(rest);
@@ -124,7 +124,7 @@ final class ScriptedCluster {
         output.add(line);
     }
 
-    // --- before anything happens ---
+    // --- setup ---
 
     private void start(long count) {
         Set<Long> voters = new HashSet<>();
@@ -141,12 +141,12 @@ final class ScriptedCluster {
         if (stores && disk.storeId() == 0) {
             disk.storeId(Setup.storeOf(id.value()));
         }
-        Membership founding = stores ? setup.stores().founding() : membership;
-        servers.put(id.value(), new TestServer(id, setup.settings(), founding, disk, id.value()));
+        Membership initialMembership = stores ? setup.stores().initialMembership() : membership;
+        servers.put(id.value(), new TestServer(id, setup.settings(), initialMembership, disk, id.value()));
     }
 
     private void stranger(long id) {
-        put(NodeId.of(id), server(servers.firstKey()).founding(), new TestDisk(LogPosition.ZERO));
+        put(NodeId.of(id), server(servers.firstKey()).initialMembership(), new TestDisk(LogPosition.ZERO));
     }
 
     private void change(String[] rest) {
@@ -190,7 +190,7 @@ final class ScriptedCluster {
         put(server.self(), server.core().membership(), disk);
     }
 
-    // --- what happens ---
+    // --- events ---
 
     private static void untilElection(TestServer server) {
         long term = server.core().currentTerm();
@@ -238,19 +238,19 @@ final class ScriptedCluster {
         server(id).restarts(id + 1_000);
     }
 
-    /** Disks and network go on until nothing is left; time stands still. */
+    /** Runs the disks and the network until they are idle. No time passes. */
     private void stabilize() {
         boolean busy = true;
         while (busy) {
             deliver(new String[0]);
             persist(new String[0]);
             each("", TestServer::reads);
-            each("", TestServer::storesPieces);
+            each("", TestServer::storesChunks);
             busy = !network.isEmpty();
         }
     }
 
-    /** Lets something happen to one server, or to all that are up, and collects what they send and tell. */
+    /** Applies an action to one server, or to all running ones, and collects their messages and notices. */
     private void each(String id, Consumer<TestServer> what) {
         servers.forEach((number, server) -> {
             if ((id.isEmpty() || id.equals(number.toString())) && !crashed.contains(number)) {
@@ -275,7 +275,7 @@ final class ScriptedCluster {
         }
     }
 
-    // --- which ones ---
+    // --- selection ---
 
     private TestServer server(long id) {
         TestServer server = servers.get(id);

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** The servers that tests begin with: a log, a term, settings that have something to bite on. */
+/** Builds test servers with a given log, term and settings. */
 public final class Setup {
 
     /** The shortest election timeout of every server under test. */
@@ -91,7 +91,7 @@ public final class Setup {
         return this;
     }
 
-    /** The term that the server remembers; it has voted for nobody in it. */
+    /** Sets the stored term, without a vote. */
     public Setup currentTerm(long term) {
         currentTerm = term;
         return this;
@@ -109,12 +109,12 @@ public final class Setup {
         return this;
     }
 
-    /** How many messages, and how many bytes of entries, may be on their way to one follower. */
+    /** Limits the messages and bytes in flight to one follower. */
     public Setup inflight(int messages, long bytes) {
         return inflight(new SendWindow(messages, 1 << 20, bytes));
     }
 
-    /** What may be on its way to one follower. */
+    /** Sets the send window. */
     public Setup inflight(SendWindow most) {
         window = most;
         return this;
@@ -126,7 +126,7 @@ public final class Setup {
         return this;
     }
 
-    /** How many bytes may wait at a leader to be committed. */
+    /** Limits a leader's uncommitted bytes. */
     public Setup uncommitted(long bytes) {
         maxUncommittedBytes = bytes;
         return this;
@@ -138,7 +138,7 @@ public final class Setup {
         return this;
     }
 
-    /** Leaders may read for so long without asking. */
+    /** Enables leases of this length. */
     public Setup leases(long nanos) {
         return options(nanos, options.longestSyncNanos(), options.silenceNanos(), options.catchUpNanos());
     }
@@ -153,7 +153,7 @@ public final class Setup {
         return options(options.leaseNanos(), options.longestSyncNanos(), nanos, options.catchUpNanos());
     }
 
-    /** How long newcomers may take to catch up. */
+    /** How long a new voter may take to catch up. */
     public Setup catchUp(long nanos) {
         return options(options.leaseNanos(), options.longestSyncNanos(), options.silenceNanos(), nanos);
     }
@@ -170,7 +170,7 @@ public final class Setup {
         return this;
     }
 
-    /** How many entries to keep that a snapshot covers, and how to send snapshots. */
+    /** Sets the entries retained behind a snapshot, the chunk size and the transfer rate. */
     public Setup snapshots(long trailingEntries, int chunkBytes, long bytesPerSecond) {
         options = new CoreOptions(
                 options.leaseNanos(),
@@ -183,19 +183,19 @@ public final class Setup {
         return this;
     }
 
-    /** Each server has a store of its own, {@link #storeOf} its number, and the membership knows that of each voter. */
+    /** Gives each server the store id {@link #storeOf}, and records the voters' ids in the membership. */
     public Setup stores() {
         stores = true;
         return this;
     }
 
-    /** The store of a server, where {@link #stores} have names. */
+    /** The store id that {@link #stores} gives a server. */
     public static long storeOf(long id) {
         return 100 + id;
     }
 
-    /** The membership that the servers begin with. */
-    Membership founding() {
+    /** The initial membership. */
+    Membership initialMembership() {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         membership.members().forEach((id, member) -> {
             boolean known = stores && membership.isVoter(id);
@@ -204,7 +204,6 @@ public final class Setup {
         return new Membership(members, membership.voters(), membership.outgoingVoters(), membership.learners());
     }
 
-    /** The settings alone. */
     public CoreSettings settings() {
         return new CoreSettings(
                 ELECTION_TIMEOUT,
@@ -226,10 +225,10 @@ public final class Setup {
         for (int i = 0; i < terms.length; i++) {
             disk.write(run(base.index() + 1 + i, terms[i], "e" + (base.index() + 1 + i)));
         }
-        return new TestServer(NodeId.of(id), settings(), founding(), disk, id);
+        return new TestServer(NodeId.of(id), settings(), initialMembership(), disk, id);
     }
 
-    /** A server that leads the term after the current one, has its first entry on its disk, and nobody's answer yet. */
+    /** A newly elected leader of the next term. Its no-op is durable, but not yet acknowledged. */
     public TestServer elected(long id) {
         TestServer server = candidate(id);
         server.takeSent(RequestVote.class).forEach(request -> grant(server, request));
@@ -240,7 +239,7 @@ public final class Setup {
         return server;
     }
 
-    /** A server that leads, and whose followers have acknowledged all there is. Nothing is left to be taken. */
+    /** A leader whose followers have acknowledged its whole log, with no pending output. */
     public TestServer leader(long id) {
         TestServer server = elected(id);
         acknowledgeAll(server);
@@ -249,7 +248,7 @@ public final class Setup {
         return server;
     }
 
-    /** A server that asks for votes in the term after the current one, its own vote on its disk. */
+    /** A candidate in the next term, whose own vote is durable. */
     public TestServer candidate(long id) {
         TestServer server = server(id);
         server.waitsForDeadline();
@@ -260,25 +259,25 @@ public final class Setup {
         return server;
     }
 
-    /** The answer yes. */
+    /** Grants a vote. */
     public static void grant(TestServer server, RequestVote request) {
         server.receives(new RequestVoteReply(request.term(), request.to(), server.self(), true));
     }
 
-    /** Everybody has everything. */
+    /** Acknowledges the whole log from every follower. */
     public static void acknowledgeAll(TestServer leader) {
         leader.core().membership().members().keySet().stream()
                 .filter(id -> !id.equals(leader.self()))
                 .forEach(id -> acknowledge(leader, id.value(), leader.core().lastIndex()));
     }
 
-    /** A follower has everything up to {@code index}. */
+    /** Acknowledges the log up to {@code index} from one follower. */
     public static void acknowledge(TestServer leader, long follower, long index) {
         leader.receives(
                 new AppendEntriesAccepted(leader.core().currentTerm(), NodeId.of(follower), leader.self(), index));
     }
 
-    /** Commands are proposed, in one batch. */
+    /** Proposes the commands in one batch. */
     public static void propose(TestServer leader, String... commands) {
         leader.happens(new Input.Proposed(
                 7,
@@ -303,7 +302,6 @@ public final class Setup {
         return new AppendEntries(term, NodeId.of(1), NodeId.of(2), previous, List.of(runs), leaderCommit);
     }
 
-    /** A position of the log. */
     public static LogPosition at(long index, long term) {
         return new LogPosition(index, term);
     }

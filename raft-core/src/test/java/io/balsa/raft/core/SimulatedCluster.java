@@ -20,15 +20,15 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Cores on virtual time with a network that loses, repeats, delays and cuts, and disks that are slow and forget what was
- * not synced. Whatever is random comes from one seed.
+ * Runs cores on virtual time. The network loses, duplicates and delays messages and is partitioned; disks stall and
+ * lose unsynced writes. All randomness comes from one seed.
  */
 final class SimulatedCluster {
 
     private static final long MILLI = 1_000_000;
 
     private record Event(long at, long tie, Runnable action) {
-        /** By difference: the clock may pass from the highest number to the lowest. */
+        /** Compares differences, because the clock may wrap around. */
         private static final Comparator<Event> IN_ORDER =
                 (one, other) -> one.at == other.at ? Long.compare(one.tie, other.tie) : Long.signum(one.at - other.at);
     }
@@ -46,19 +46,19 @@ final class SimulatedCluster {
     private long now;
     private long lastRead;
     private long lastBatch;
-    private long piecesSent;
+    private long chunksSent;
     private boolean faulty = true;
-    private boolean quiet; // nobody may ask for votes
+    private boolean quiet; // any vote request is an error
 
     /**
-     * A cluster that begins with a membership.
+     * Creates a cluster with an initial membership.
      *
-     * @param servers how many there are; those that are no members yet are there to be added
+     * @param servers the number of servers, including non-members that may be added later
      */
     SimulatedCluster(long seed, Membership membership, int servers, CoreSettings settings) {
         random = new Random(seed);
         this.settings = settings;
-        now = random.nextLong(); // of any origin
+        now = random.nextLong(); // an arbitrary origin
         maxDelay = (2 * MILLI) << random.nextInt(6);
         stepsPerFault = 8 << random.nextInt(5);
         stepsPerRequest = 3 << random.nextInt(5);
@@ -90,9 +90,9 @@ final class SimulatedCluster {
         return operator;
     }
 
-    /** How many pieces of snapshots were sent. */
-    long piecesSent() {
-        return piecesSent;
+    /** How many snapshot chunks were sent. */
+    long chunksSent() {
+        return chunksSent;
     }
 
     Collection<SimulatedNode> nodes() {
@@ -101,7 +101,7 @@ final class SimulatedCluster {
 
     // --- the script ---
 
-    /** Faults and clients, for a while. */
+    /** Runs clients and injects faults for this long. */
     void chaos(long millis) {
         long end = now + millis * MILLI;
         while (now - end < 0) {
@@ -116,18 +116,18 @@ final class SimulatedCluster {
         }
     }
 
-    /** No more faults, and everybody is back. */
+    /** Ends all faults and restarts the crashed servers. */
     void heal() {
         faulty = false;
         faults.end();
         boolean shouts = !settings.checkQuorum() || !settings.preVote();
         for (SimulatedNode node : nodes.values()) {
-            // A server that was removed without its knowledge disturbs the others unless one of these keeps it from it.
+            // A server that is unaware of its removal disrupts the others unless PreVote stops it.
             input(node, new Input.PreVoteSwitched(settings.preVote() || shouts));
         }
     }
 
-    /** From now on nobody may ask for votes: there is a leader, and it is heard. */
+    /** Treats any later vote request as an error, because the leader should be stable. */
     void expectQuiet() {
         quiet = true;
     }
@@ -155,7 +155,7 @@ final class SimulatedCluster {
         input(node, new Input.Proposed(++lastBatch, commands(1)));
     }
 
-    /** How far the slowest member knows the log to be committed. */
+    /** The lowest commit index among the members. */
     long lowestCommitIndex() {
         Optional<Membership> members = leader().map(leader -> leader.core().membership());
         return nodes.values().stream()
@@ -165,8 +165,8 @@ final class SimulatedCluster {
                 .orElse(0);
     }
 
-    /** What every server is. */
-    String inWords() {
+    /** Describes the state of every server. */
+    String describe() {
         StringBuilder words = new StringBuilder();
         for (SimulatedNode node : nodes.values()) {
             words.append('\n')
@@ -196,7 +196,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** A leader, be it the latest or one that does not know yet of its successor. */
+    /** A random leader, which may be a deposed one that does not know it yet. */
     Optional<SimulatedNode> anyLeader() {
         List<SimulatedNode> leaders =
                 nodes.values().stream().filter(SimulatedNode::leads).toList();
@@ -222,18 +222,18 @@ final class SimulatedCluster {
         return all.get(random.nextInt(all.size()));
     }
 
-    // --- life and death ---
+    // --- crashes and restarts ---
 
     void crash(SimulatedNode node) {
         node.isUp = false;
-        node.life++;
+        node.incarnation++;
         checks.forgetReads(node.reads);
         node.reads.clear();
         operator.forget(node.id());
     }
 
     void restart(SimulatedNode node) {
-        node.beginsAnew();
+        node.startIncarnation();
         node.server.sleepsUntil(now);
         node.server.restarts(random.nextLong());
         start(node);
@@ -283,7 +283,7 @@ final class SimulatedCluster {
                             : random.nextLong(3 * MILLI),
                     () -> sync(node));
         }
-        if (server.hasPieces() && !node.storesSoon) {
+        if (server.hasChunks() && !node.storesSoon) {
             node.storesSoon = true;
             in(node, random.nextLong(10 * MILLI), () -> store(node));
         }
@@ -316,11 +316,11 @@ final class SimulatedCluster {
     private void store(SimulatedNode node) {
         node.storesSoon = false;
         node.server.stepTo(now);
-        node.server.storesPieces();
+        node.server.storesChunks();
         afterWork(node);
     }
 
-    /** Captures a state machine that has applied some of what it was given since the last time. */
+    /** Takes a snapshot at a random committed index after the previous snapshot. */
     void takeSnapshot(SimulatedNode node, long sizeBytes) {
         if (node.isUp) {
             work(node);
@@ -372,7 +372,7 @@ final class SimulatedCluster {
         if (quiet && (message instanceof PreVote || message instanceof RequestVote)) {
             throw new AssertionError(message + " but all is well");
         }
-        piecesSent += message instanceof InstallSnapshot ? 1 : 0;
+        chunksSent += message instanceof InstallSnapshot ? 1 : 0;
         if (faults.isCut(message.from(), message.to()) || (faulty && random.nextInt(20) == 0)) {
             return;
         }
@@ -386,9 +386,9 @@ final class SimulatedCluster {
     }
 
     private void in(SimulatedNode node, long nanos, Runnable action) {
-        int life = node.life;
+        int incarnation = node.incarnation;
         in(nanos, () -> {
-            if (node.life == life) {
+            if (node.incarnation == incarnation) {
                 action.run();
             }
         });

@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What goes wrong in a {@link SimulatedCluster}: servers crash and lose their disks, disks are slow, links are cut. */
+/** Injects faults into a {@link SimulatedCluster}: crashes, lost disks, slow disks and partitions. */
 final class SimulatedFaults {
 
     private static final long MILLI = 1_000_000;
@@ -40,7 +40,7 @@ final class SimulatedFaults {
         return wipes;
     }
 
-    /** Something goes wrong. */
+    /** Injects one random fault. */
     void strike() {
         SimulatedNode node = cluster.anyNode();
         switch (random.nextInt(10)) {
@@ -57,7 +57,7 @@ final class SimulatedFaults {
         }
     }
 
-    /** No more faults, and everybody is back. */
+    /** Ends all faults and restarts the crashed servers. */
     void end() {
         cut.clear();
         for (SimulatedNode node : cluster.nodes()) {
@@ -68,7 +68,7 @@ final class SimulatedFaults {
         }
     }
 
-    /** Cuts off a server, in one direction or in both. */
+    /** Partitions a server from the others, in one direction or in both. */
     private void isolate(SimulatedNode node) {
         int direction = random.nextInt(3);
         for (SimulatedNode other : cluster.nodes()) {
@@ -101,9 +101,9 @@ final class SimulatedFaults {
             cluster.nodes().stream()
                     .filter(other -> random.nextBoolean())
                     .forEach(other -> cluster.input(other, new Input.PeerGone(node.id())));
-            int life = node.life;
+            int incarnation = node.incarnation;
             cluster.in(random.nextLong(random.nextBoolean() ? 200 * MILLI : 10 * MILLI), () -> {
-                if (node.life == life && !node.isUp) {
+                if (node.incarnation == incarnation && !node.isUp) {
                     cluster.restart(node);
                 }
             });
@@ -120,8 +120,8 @@ final class SimulatedFaults {
     }
 
     /**
-     * The guard against amnesia holds for a minority of the voters, and once every server that may ask for votes knows the
-     * stores (ADR 0025).
+     * Lost disks are tolerated only for a minority of the voters, and only once every possible candidate knows the
+     * store ids (ADR 25).
      */
     private boolean mayBeWiped(SimulatedNode wiped) {
         SimulatedNode leader = cluster.anyLeader().orElse(wiped);
@@ -143,11 +143,11 @@ final class SimulatedFaults {
                 && wiped.server.durable().lastIndex() > 0;
     }
 
-    /** Or it has never had a vote. */
+    /** Whether the server has this membership, or is a voter in neither the initial membership nor its own. */
     private static boolean knows(SimulatedNode node, Membership membership) {
-        Membership founding = node.server.founding();
-        Membership durable = node.server.durable().membership(founding);
-        boolean strange = !founding.isVoter(node.id()) && !durable.isVoter(node.id());
+        Membership initialMembership = node.server.initialMembership();
+        Membership durable = node.server.durable().membership(initialMembership);
+        boolean strange = !initialMembership.isVoter(node.id()) && !durable.isVoter(node.id());
         return strange
                 || (durable.equals(membership) && node.core().membership().equals(membership));
     }

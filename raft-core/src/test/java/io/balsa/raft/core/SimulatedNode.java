@@ -17,7 +17,7 @@ final class SimulatedNode {
     boolean readsSoon;
     boolean storesSoon;
     boolean hasSlowDisk;
-    int life; // what is scheduled for an earlier life is void
+    int incarnation; // events scheduled for an earlier incarnation are dropped
     long timer = Long.MAX_VALUE;
 
     SimulatedNode(TestServer server) {
@@ -44,9 +44,9 @@ final class SimulatedNode {
                 && known != server.durable().storeId();
     }
 
-    /** Nothing of its life before is left to be done. */
-    void beginsAnew() {
-        life++;
+    /** Starts a new incarnation, with nothing scheduled. */
+    void startIncarnation() {
+        incarnation++;
         isUp = true;
         worksSoon = false;
         syncsSoon = false;

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Asks the servers of a {@link SimulatedCluster} for other members, another leader and snapshots: at any time, of any
- * server, and not always sensibly.
+ * Sends random membership changes, leadership transfers and snapshot requests, some invalid, to the servers of a
+ * {@link SimulatedCluster}.
  */
 final class SimulatedOperator {
 
-    /** What was asked, and where the log of the one who was asked ended before and after. */
+    /** A pending request, with its server's last index before and after the request. */
     private record Asked(NodeId server, boolean transfer, long lastBefore, long lastAfter) {}
 
     /** Refusals that come later, when something may have been appended. */
@@ -43,7 +43,7 @@ final class SimulatedOperator {
         return changes;
     }
 
-    /** How often the leadership was handed over. */
+    /** How many leadership transfers completed. */
     int transfers() {
         return transfers;
     }
@@ -56,7 +56,7 @@ final class SimulatedOperator {
         return open.isEmpty();
     }
 
-    /** Asks for something. */
+    /** Makes one random request. */
     void acts() {
         SimulatedNode anyone = cluster.anyNode();
         SimulatedNode target =
@@ -69,7 +69,7 @@ final class SimulatedOperator {
         }
     }
 
-    /** Changes something harmless at a leader. */
+    /** Requests a harmless change of the leader's priority. */
     long touch(SimulatedNode leader) {
         Member member = leader.core().membership().member(leader.id()).orElseThrow();
         return ask(leader, MembershipChange.begin().alter(member.withPriority((member.priority() + 1) % 3)));
@@ -83,7 +83,7 @@ final class SimulatedOperator {
         ask(target, true, request, new Input.TransferRequested(request, successor));
     }
 
-    /** Not while a store is lost: who takes healthy servers away then may be left without a majority. */
+    /** Requests a random change, unless a store is lost: removing healthy voters could then destroy the majority. */
     private void change(SimulatedNode target) {
         Membership membership = target.core().membership();
         if (cluster.nodes().stream().anyMatch(node -> node.isDamaged(membership))) {
@@ -99,7 +99,7 @@ final class SimulatedOperator {
         ask(target, change);
     }
 
-    /** Mostly something that can be done. */
+    /** Adds a random step, which is usually valid. */
     private MembershipChange withStep(MembershipChange change, Membership membership) {
         NodeId id = cluster.anyNode().id();
         Member stranger = Member.of(id.value(), "n" + id.value());
@@ -139,12 +139,12 @@ final class SimulatedOperator {
         }
     }
 
-    /** Whoever was asked has crashed. */
+    /** Discards the requests of a crashed server. */
     void forget(NodeId server) {
         open.values().removeIf(asked -> asked.server.equals(server));
     }
 
-    /** Somebody answers, perhaps. */
+    /** Checks a notice that may answer a request. */
     void told(SimulatedNode node, Notice notice) {
         if (notice instanceof Notice.ChangeDone done) {
             check(!answered(node, done.request()).transfer, notice);

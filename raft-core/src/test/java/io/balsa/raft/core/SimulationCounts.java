@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What happened in simulated clusters: a simulation in which nothing happens finds nothing. */
+/** Counts the events of simulated runs, to check that they exercise the core. */
 final class SimulationCounts {
 
-    /** What the core never says: that is said by those who make snapshots, or can hardly be had by chance. */
+    /** Refusals that only the runtime gives, or that random requests rarely cause. */
     private static final Set<ChangeRefusal> RARE = Set.of(
             ChangeRefusal.SNAPSHOT_IN_PROGRESS,
             ChangeRefusal.NO_SNAPSHOTS,
@@ -35,7 +35,7 @@ final class SimulationCounts {
         count("changes", cluster.operator().changes());
         count("transfers", cluster.operator().transfers());
         count("lost disks", cluster.faults().wipes());
-        count("pieces of snapshots", cluster.piecesSent());
+        count("snapshot chunks", cluster.chunksSent());
         cluster.operator().refusals().forEach((reason, count) -> count("refused: " + reason, count));
     }
 
@@ -43,18 +43,18 @@ final class SimulationCounts {
         counts.merge(what, more, Long::sum);
     }
 
-    String inWords() {
+    String describe() {
         return counts.toString();
     }
 
-    /** Everything must have happened, in so many runs, about as often as can be expected. */
+    /** Requires each kind of event to have occurred, if there were enough runs. */
     void requireAllFor(long runs) {
         if (runs < 100) {
             return;
         }
-        assertThat(counts.getOrDefault("elections", 0L) / runs).as(inWords()).isGreaterThanOrEqualTo(2);
-        assertThat(counts.getOrDefault("reads", 0L) / runs).as(inWords()).isGreaterThanOrEqualTo(2);
-        assertThat(counts.values()).as(inWords()).allMatch(count -> count > 0);
+        assertThat(counts.getOrDefault("elections", 0L) / runs).as(describe()).isGreaterThanOrEqualTo(2);
+        assertThat(counts.getOrDefault("reads", 0L) / runs).as(describe()).isGreaterThanOrEqualTo(2);
+        assertThat(counts.values()).as(describe()).allMatch(count -> count > 0);
         Arrays.stream(ChangeRefusal.values())
                 .filter(reason -> !RARE.contains(reason))
                 .forEach(reason -> assertThat(counts).containsKey("refused: " + reason));

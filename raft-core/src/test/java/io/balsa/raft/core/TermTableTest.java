@@ -10,12 +10,12 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The two tables of the log against plain lists. */
-@DisplayName("Of the log")
+/** Compares the term table and the entry cache with plain lists. */
+@DisplayName("The log's in-memory tables")
 class TermTableTest {
 
     @Test
-    @DisplayName("the table of terms knows what a list of all terms knows")
+    @DisplayName("give the same terms as a plain list")
     void knowsTerms() {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
@@ -73,7 +73,7 @@ class TermTableTest {
     }
 
     @Test
-    @DisplayName("the newest entries are held up to a number of bytes, and all that are not durable")
+    @DisplayName("cache the newest entries up to a size limit, and all that are not durable")
     void holdsTheNewest() {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a server remembers, entry by entry: a naive storage for tests. */
+/** A naive in-memory storage for tests. */
 public final class TestDisk {
 
     private record Decoded(LogEntry entry, Membership membership) {}
@@ -25,14 +25,14 @@ public final class TestDisk {
     private LogPosition base;
     private long baseChain;
     private final List<LogEntry> entries = new ArrayList<>();
-    private final List<Long> chain = new ArrayList<>(); // chain value of each entry: equal if all up to it is equal
+    private final List<Long> chain = new ArrayList<>(); // a hash of each entry and all before it
     private final List<LogEntry> memberships = new ArrayList<>();
     private final SortedMap<Long, Long> snapshotChains = new TreeMap<>(); // by index
     private @Nullable Decoded lastDecoded;
     private HardState hardState = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
     private long storeId;
-    private Optional<LogPosition> promised = Optional.empty(); // the last entry before damage took some
+    private Optional<LogPosition> promised = Optional.empty(); // the last entry before corruption
 
     /** A disk whose log begins after {@code base}. */
     public TestDisk(LogPosition base) {
@@ -60,17 +60,16 @@ public final class TestDisk {
         hardState = next;
     }
 
-    /** The name of the store; 0, which is unknown to everybody, unless a test gives it one. */
+    /** Sets the store id. The default of 0 means unknown. */
     public void storeId(long id) {
         storeId = id;
     }
 
-    /** The name of the store. */
     public long storeId() {
         return storeId;
     }
 
-    /** A snapshot that the server has taken, or received in full, of a log with this {@link #chainAt}: durable at once. */
+    /** Adds a taken or received snapshot of a log with this {@link #chainAt} value. It is durable immediately. */
     public void add(SnapshotInfo added, long chainValue) {
         snapshotChains.put(added.index(), chainValue);
         if (snapshot.isEmpty() || snapshot.get().index() < added.index()) {
@@ -83,12 +82,12 @@ public final class TestDisk {
         return snapshot;
     }
 
-    /** What a snapshot stands for. */
+    /** The chain value of the log that a snapshot covers. */
     public long chainOf(SnapshotInfo stored) {
         return snapshotChains.getOrDefault(stored.index(), (long) stored.last().hashCode());
     }
 
-    /** The snapshot stands for the log up to its end. */
+    /** Replaces the log up to the snapshot's last entry. */
     public void install(SnapshotInfo installed) {
         if (contains(installed.last())) {
             compactTo(installed.index());
@@ -124,7 +123,7 @@ public final class TestDisk {
         return index == base.index() ? base.term() : entry(index).term();
     }
 
-    /** Appends a run, and drops what was there from its first index on. */
+    /** Appends a run, replacing the entries from its first index on. */
     public void write(EntryRun run) {
         if (run.firstIndex() <= base.index() || run.firstIndex() > lastIndex() + 1) {
             throw new AssertionError(run + " does not fit after " + lastIndex());
@@ -144,7 +143,7 @@ public final class TestDisk {
         }
     }
 
-    /** Damage takes all entries from this index on; the disk remembers that it had them. */
+    /** Loses the entries from this index on to corruption, and records where the log ended. */
     public void lose(long fromIndex) {
         LogPosition last = last();
         promised = Optional.of(
@@ -156,7 +155,7 @@ public final class TestDisk {
         memberships.removeIf(entry -> entry.index() >= fromIndex);
     }
 
-    /** The same, where nothing shows how far the log reached. */
+    /** Like {@link #lose}, but without a record of where the log ended. */
     public void loseUnknown(long fromIndex) {
         lose(fromIndex);
         promised = Optional.of(new LogPosition(Long.MAX_VALUE, hardState.currentTerm()));
@@ -195,10 +194,10 @@ public final class TestDisk {
         return index == base.index() ? baseChain : chain.get(Math.toIntExact(index - base.index() - 1));
     }
 
-    /** Whether the log goes to this index at least, with what {@link #chainAt} stands for as far as it can be seen. */
+    /** Whether the log reaches this index with this chain value. Compacted entries are assumed to match. */
     public boolean has(long index, long chainValue) {
         if (snapshot.isPresent() && !contains(snapshot.get().last())) {
-            // It is installed when the server starts, if not before.
+            // The snapshot will be installed at the next start, at the latest.
             long covered = snapshot.get().index();
             if (index <= covered && covered > base.index()) {
                 return index < covered || chainOf(snapshot.get()) == chainValue;
@@ -213,9 +212,9 @@ public final class TestDisk {
     }
 
     /** The membership in effect by the rule of section 4.1: the last in the log, else the snapshot's, else the first. */
-    public Membership membership(Membership founding) {
+    public Membership membership(Membership initialMembership) {
         return memberships.isEmpty()
-                ? snapshot.map(SnapshotInfo::membership).orElse(founding)
+                ? snapshot.map(SnapshotInfo::membership).orElse(initialMembership)
                 : decoded(memberships.get(memberships.size() - 1));
     }
 
@@ -231,7 +230,7 @@ public final class TestDisk {
         return entries.stream().map(LogEntry::term).toList();
     }
 
-    /** Entries as runs, up to a number of bytes and at least one; none if they are gone. */
+    /** Reads runs up to a size limit, but at least one entry; none if they were compacted. */
     public List<EntryRun> read(long from, long to, long maxBytes) {
         List<EntryRun> runs = new ArrayList<>();
         long bytes = 0;
@@ -244,9 +243,9 @@ public final class TestDisk {
         return runs;
     }
 
-    /** What a storage would find here when it is opened. */
-    public StoredState stored(NodeId self, Membership founding) {
-        // A crash may have come between the end of a snapshot and its installation.
+    /** The state that opening this storage recovers. */
+    public StoredState stored(NodeId self, Membership initialMembership) {
+        // A crash may have come between storing a snapshot and installing it.
         snapshot.filter(newest -> newest.index() > base.index() && !contains(newest.last()))
                 .ifPresent(this::install);
         List<LogPosition> starts = new ArrayList<>();
@@ -261,11 +260,11 @@ public final class TestDisk {
         promised = promised.filter(before -> !last.isAtLeastAsUpToDateAs(before));
         Optional<SnapshotInfo> newest = snapshot;
         if (newest.isEmpty() && base.index() > 0) {
-            newest = Optional.of(new SnapshotInfo(base, 0, founding, 0, 0));
+            newest = Optional.of(new SnapshotInfo(base, 0, initialMembership, 0, 0));
         }
         return new StoredState(
                 new NodeIdentity("test", self, storeId),
-                founding,
+                initialMembership,
                 hardState,
                 base,
                 last,

@@ -21,14 +21,14 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A core and a disk that writes only when it is told to. Does by hand what the runtime does with a {@link Ready}, and
- * checks on the way that nothing is said before it is durable (section 3.8).
+ * A core with a disk that syncs only on request. It handles each {@link Ready} as the runtime does, and checks that no
+ * message is sent before the state it depends on is durable (section 3.8).
  */
 public final class TestServer {
 
     private final NodeId self;
     private final CoreSettings settings;
-    private final Membership founding;
+    private final Membership initialMembership;
     private TestDisk durable;
     private TestDisk written;
     private RaftCore core;
@@ -37,34 +37,34 @@ public final class TestServer {
     private List<Message> sent = new ArrayList<>();
     private List<Notice> notices = new ArrayList<>();
     private List<Load> loads = new ArrayList<>();
-    private List<InstallSnapshot> pieces = new ArrayList<>();
+    private List<InstallSnapshot> chunks = new ArrayList<>();
     private final TestSnapshots received = new TestSnapshots();
     private long handedOut;
 
-    /** A server that finds {@code disk} when it starts. */
-    public TestServer(NodeId self, CoreSettings settings, Membership founding, TestDisk disk, long seed) {
+    /** Starts a server from {@code disk}. */
+    public TestServer(NodeId self, CoreSettings settings, Membership initialMembership, TestDisk disk, long seed) {
         this.self = self;
         this.settings = settings;
-        this.founding = founding;
+        this.initialMembership = initialMembership;
         durable = disk;
         core = started(seed);
         written = durable.copy();
     }
 
     private RaftCore started(long seed) {
-        StoredState stored = durable.stored(self, founding);
+        StoredState stored = durable.stored(self, initialMembership);
         handedOut = stored.snapshot().map(SnapshotInfo::index).orElse(0L);
         return new RaftCore(self, settings, stored, new Random(seed), nowNanos);
     }
 
-    // --- what happens to it ---
+    // --- inputs ---
 
-    /** Something happens; nothing is done about it before {@link #work}. */
+    /** Steps an input. Its output stays pending until {@link #work}. */
     public void step(Input input) {
         core.step(input);
     }
 
-    /** Something happens, and all that can be done without the disk is done. */
+    /** Steps an input, and does all work that needs no disk. */
     public void happens(Input input) {
         step(input);
         work();
@@ -81,13 +81,13 @@ public final class TestServer {
         happens(new Input.TimePassed(nowNanos));
     }
 
-    /** It is now this time; nothing is done about it before {@link #work}. */
+    /** Sets the clock and steps it. The output stays pending until {@link #work}. */
     void stepTo(long now) {
         nowNanos = now;
         step(new Input.TimePassed(now));
     }
 
-    /** It is this time when it starts again. */
+    /** Sets the clock for the next restart. */
     void sleepsUntil(long now) {
         nowNanos = now;
     }
@@ -97,46 +97,46 @@ public final class TestServer {
         waits(Math.max(0, core.nextDeadlineNanos() - nowNanos));
     }
 
-    /** Loses what is not durable and starts again. */
+    /** Restarts, losing everything that is not durable. */
     public void restarts(long seed) {
         waiting.clear();
         received.forget();
         sent = new ArrayList<>();
         loads = new ArrayList<>();
-        pieces = new ArrayList<>();
+        chunks = new ArrayList<>();
         notices = new ArrayList<>();
         core = started(seed);
         written = durable.copy();
     }
 
-    /** Loses its disk, and starts again with another. */
+    /** Restarts with an empty disk. */
     public void isWiped(long newStoreId, long seed) {
         durable = new TestDisk(LogPosition.ZERO);
         durable.storeId(newStoreId);
         restarts(seed);
     }
 
-    /** Crashes, loses all entries from this index on to damage, and starts again. */
+    /** Restarts after losing the entries from this index on to corruption. */
     public void isDamaged(long fromIndex, long seed) {
         durable.lose(fromIndex);
         restarts(seed);
     }
 
-    /** The same, where nothing shows how far the log reached. */
+    /** Like {@link #isDamaged}, but without a record of where the log ended. */
     public void losesUnknownTail(long fromIndex, long seed) {
         durable.loseUnknown(fromIndex);
         restarts(seed);
     }
 
-    // --- what the runtime does ---
+    // --- the runtime's part ---
 
-    /** Takes what is to be done, and does what need not wait for the disk. */
+    /** Takes all Readies, and does the work that needs no disk. */
     public void work() {
         while (core.hasReady()) {
             Ready ready = core.takeReady();
             sent.addAll(ready.messages());
             write(ready, written);
-            ready.snapshots().chunk().ifPresent(pieces::add);
+            ready.snapshots().chunk().ifPresent(chunks::add);
             loads.addAll(ready.loads());
             notices.addAll(ready.notices());
             checkCommitted(ready);
@@ -158,12 +158,12 @@ public final class TestServer {
         disk.compactTo(ready.snapshots().compactTo());
     }
 
-    /** The disk writes all that waits, in one sync. */
+    /** Makes all pending writes durable in one sync. */
     public void persists() {
         persists(waiting.size());
     }
 
-    /** The disk writes the oldest few of what waits, in one sync. */
+    /** Makes the oldest {@code count} pending Readies durable in one sync. */
     public void persists(int count) {
         List<Ready> batch = new ArrayList<>();
         for (int i = 0; i < count && !waiting.isEmpty(); i++) {
@@ -210,10 +210,10 @@ public final class TestServer {
         }
     }
 
-    /** Has captured its state machine as of an entry of its log. */
+    /** Takes a snapshot at this index. */
     public void takesSnapshot(long index, long sizeBytes) {
         MembershipHistory.Row row = core.log().membershipAsOf(index);
-        int made = (int) (self.value() * 1_000 + sizeBytes); // no two servers make the same bytes
+        int made = (int) (self.value() * 1_000 + sizeBytes); // differs between servers
         SnapshotInfo snapshot = new SnapshotInfo(
                 new LogPosition(index, core.termAt(index)), row.index(), row.membership(), sizeBytes, made);
         adds(snapshot, written.chainAt(index));
@@ -225,10 +225,10 @@ public final class TestServer {
         written.add(snapshot, chain);
     }
 
-    /** Stores the pieces of snapshots that came in, and says so. */
-    public void storesPieces() {
-        List<InstallSnapshot> asked = pieces;
-        pieces = new ArrayList<>();
+    /** Stores the received snapshot chunks, and reports each to the core. */
+    public void storesChunks() {
+        List<InstallSnapshot> asked = chunks;
+        chunks = new ArrayList<>();
         for (InstallSnapshot chunk : asked) {
             SnapshotInfo snapshot = chunk.snapshot();
             long stored = received.store(chunk);
@@ -241,7 +241,7 @@ public final class TestServer {
         }
     }
 
-    /** None of the loads can be made. */
+    /** Fails all pending loads. */
     void failsToRead() {
         List<Load> asked = loads;
         loads = new ArrayList<>();
@@ -253,7 +253,7 @@ public final class TestServer {
         }
     }
 
-    // --- what must always hold ---
+    // --- invariants ---
 
     private void sendDurable(AfterSync message) {
         HardState onDisk = durable.hardState();
@@ -295,34 +295,32 @@ public final class TestServer {
         handedOut = ready.commitIndex();
     }
 
-    // --- what it is and what it did ---
+    // --- state and output ---
 
-    /** The core. */
     public RaftCore core() {
         return core;
     }
 
-    /** Who it is. */
     public NodeId self() {
         return self;
     }
 
-    /** What would be found after a crash. */
+    /** The state that would survive a crash. */
     public TestDisk durable() {
         return durable;
     }
 
-    /** What was handed to the disk, be it durable or not. */
+    /** The state including writes that are not yet durable. */
     public TestDisk written() {
         return written;
     }
 
-    /** Up to where it knows the log to be committed and has told so. */
+    /** The highest commit index that the core has reported. */
     public long handedOut() {
         return handedOut;
     }
 
-    /** Whether something waits for the disk. */
+    /** Whether any write is pending. */
     public boolean isWriting() {
         return !waiting.isEmpty();
     }
@@ -332,46 +330,45 @@ public final class TestServer {
         return waiting.size();
     }
 
-    /** Its time. */
     public long nowNanos() {
         return nowNanos;
     }
 
-    /** Messages that left since this was last asked. */
+    /** Takes the messages sent since the last call. */
     public List<Message> takeSent() {
         List<Message> taken = sent;
         sent = new ArrayList<>();
         return taken;
     }
 
-    /** Messages of one kind that left since {@link #takeSent} was last asked; all others are forgotten. */
+    /** Takes the sent messages of one kind, and discards the others. */
     public <T extends Message> List<T> takeSent(Class<T> kind) {
         return takeSent().stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Notices since this was last asked. */
+    /** Takes the notices emitted since the last call. */
     public List<Notice> takeNotices() {
         List<Notice> taken = notices;
         notices = new ArrayList<>();
         return taken;
     }
 
-    /** Whether pieces of a snapshot wait to be stored. */
-    boolean hasPieces() {
-        return !pieces.isEmpty();
+    /** Whether snapshot chunks wait to be stored. */
+    boolean hasChunks() {
+        return !chunks.isEmpty();
     }
 
-    /** The membership that the cluster began with. */
-    Membership founding() {
-        return founding;
+    /** The cluster's initial membership. */
+    Membership initialMembership() {
+        return initialMembership;
     }
 
-    /** Loads that wait to be made. */
+    /** The pending loads. */
     public List<Load> loads() {
         return List.copyOf(loads);
     }
 
-    /** Whether no more messages and entries are on their way to each follower than may be. */
+    /** Whether the messages and entries in flight to each follower fit the window. */
     boolean staysWithin(SendWindow window) {
         return !(core.currentRole() instanceof Leader leader)
                 || leader.followers().stream()

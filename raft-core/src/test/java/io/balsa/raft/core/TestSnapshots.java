@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of snapshots in tests: what the log is up to there (its chain value), and then bytes that follow from that and
- * from who made them, so that a piece in the wrong place is found out.
+ * Generates and checks snapshot contents: the log's chain value, then bytes derived from it and from the snapshot's
+ * checksum, so that a misplaced chunk is detected.
  */
 final class TestSnapshots {
 
@@ -29,7 +29,7 @@ final class TestSnapshots {
         return ByteBuffer.wrap(bytes);
     }
 
-    /** A piece of what a disk has, unless that is gone. */
+    /** Reads a chunk; empty if the disk no longer has that snapshot. */
     static Optional<SnapshotBytes> read(TestDisk disk, Load.Chunk chunk) {
         return disk.snapshot()
                 .filter(chunk.snapshot()::equals)
@@ -38,9 +38,9 @@ final class TestSnapshots {
     }
 
     /**
-     * Stores a piece if it is the next one.
+     * Stores a chunk if it is the next one.
      *
-     * @return how much of the snapshot there is now
+     * @return the bytes received so far
      */
     long store(InstallSnapshot chunk) {
         SnapshotInfo snapshot = chunk.snapshot();
@@ -58,7 +58,7 @@ final class TestSnapshots {
         return received;
     }
 
-    /** The chain value that the snapshot which has been received stands for. Forgets it. */
+    /** Verifies the received snapshot, discards it and returns its chain value. */
     long finish() {
         SnapshotInfo snapshot = Objects.requireNonNull(receiving);
         boolean tiny = bytes.length < Long.BYTES;
@@ -66,13 +66,13 @@ final class TestSnapshots {
                 ? snapshot.last().hashCode()
                 : Long.reverseBytes(ByteBuffer.wrap(bytes).getLong());
         if (!tiny && !Arrays.equals(bytes, bytes(snapshot, chain).array())) {
-            throw new AssertionError(snapshot + " was put together from the wrong pieces");
+            throw new AssertionError(snapshot + " was put together from the wrong chunks");
         }
         receiving = null;
         return chain;
     }
 
-    /** What is not finished is gone. */
+    /** Discards a partial snapshot. */
     void forget() {
         receiving = null;
     }

@@ -26,7 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How golden scripts speak of messages, notices and servers. */
+/** Formats messages, notices and server state for the golden scripts. */
 final class Words implements Message.Handler, Notice.Handler {
 
     private String words = "";
@@ -53,7 +53,7 @@ final class Words implements Message.Handler, Notice.Handler {
                 + core.lastIndex() + "/" + core.termAt(core.lastIndex()) + ", durable " + core.durableIndex();
     }
 
-    /** Each entry as term and command; {@code |} stands after what is committed, {@code ~} after what is durable. */
+    /** Each entry as term and command; {@code |} marks the commit index and {@code ~} the durable index. */
     static String log(TestServer server) {
         StringBuilder line = new StringBuilder(server.self() + ":");
         long base = server.written().baseIndex();
@@ -152,7 +152,7 @@ final class Words implements Message.Handler, Notice.Handler {
 
     @Override
     public void onReadRequest(ReadRequest request) {
-        words = "read?"; // its name is random
+        words = "read?"; // omits the random id
     }
 
     @Override
@@ -222,7 +222,7 @@ final class Words implements Message.Handler, Notice.Handler {
         words = "has members " + names(notice.membership()) + " from " + notice.index();
     }
 
-    /** Voters; then, if there are any, those of the old half, and learners. */
+    /** The voters, then any outgoing voters and learners. */
     private static String names(Membership membership) {
         return membership.voters()
                 + (membership.isJoint() ? " and " + membership.outgoingVoters() : "")

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The check for divergence")
+@DisplayName("The divergence check")
 class DivergenceCheckTest extends DivergenceChecks {
 
     @Nested
@@ -18,14 +18,14 @@ class DivergenceCheckTest extends DivergenceChecks {
     class OfThree {
 
         @Test
-        @DisplayName("says nothing after one report")
+        @DisplayName("gives no verdict after one report")
         void waitsForAQuorum() {
             assertThat(report(1, 8, RIGHT)).isEmpty();
             assertThat(check.agreedUpTo()).isZero();
         }
 
         @Test
-        @DisplayName("says that they agree as soon as two do, and says it once")
+        @DisplayName("reports agreement once, as soon as two agree")
         void agrees() {
             report(1, 8, RIGHT);
 
@@ -35,7 +35,7 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("names the one that differs from the other two, whatever the order of the reports")
+        @DisplayName("identifies the server that differs, even if it reports before the quorum is complete")
         void namesTheThird() {
             report(1, 8, RIGHT);
             assertThat(report(2, 8, WRONG)).hasValue(undecidable(8, Map.of(1L, RIGHT, 2L, WRONG)));
@@ -46,7 +46,7 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("names one that reports late")
+        @DisplayName("identifies a diverged server that reports late")
         void namesALateOne() {
             report(1, 8, RIGHT);
             report(2, 8, RIGHT);
@@ -56,8 +56,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("names everybody when all differ")
-        void namesEverybody() {
+        @DisplayName("cannot decide when all differ")
+        void cannotDecideWhenAllDiffer() {
             report(1, 8, 1);
             report(2, 8, 2);
 
@@ -66,7 +66,7 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("names nobody twice")
+        @DisplayName("reports each diverged server once")
         void namesOnce() {
             for (long checkpoint = 8; checkpoint <= 24; checkpoint += 8) {
                 report(1, checkpoint, RIGHT + checkpoint);
@@ -83,8 +83,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("hears a report that is repeated once, and believes the last of two")
-        void hearsTheLast() {
+        @DisplayName("ignores a duplicate report, and uses the later of two different ones")
+        void usesTheLatestReport() {
             report(1, 8, WRONG);
             assertThat(report(1, 8, WRONG)).isEmpty();
             report(1, 8, RIGHT);
@@ -98,7 +98,7 @@ class DivergenceCheckTest extends DivergenceChecks {
     class OfMore {
 
         @Test
-        @DisplayName("waits for three of five that are equal, since two of three reports are no quorum")
+        @DisplayName("waits for three equal hashes of five, because two of three reports are not a quorum")
         void waitsForThreeOfFive() {
             check = new DivergenceCheck(voters(1, 2, 3, 4, 5), INTERVAL);
             report(1, 8, RIGHT);
@@ -110,7 +110,7 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("names two of five together")
+        @DisplayName("identifies two of five in one verdict")
         void namesTwo() {
             check = new DivergenceCheck(voters(1, 2, 3, 4, 5), INTERVAL);
             report(1, 8, 1);
@@ -157,7 +157,7 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("lets no learner decide, and names it all the same")
+        @DisplayName("checks a learner without counting it toward the quorum")
         void namesLearners() {
             check = new DivergenceCheck(withLearner(), INTERVAL);
             report(4, 8, WRONG);
@@ -177,12 +177,12 @@ class DivergenceCheckTest extends DivergenceChecks {
     }
 
     @Nested
-    @DisplayName("passes over")
-    class PassesOver {
+    @DisplayName("ignores")
+    class Ignored {
 
         @Test
         @DisplayName("a server that does not know its hash: it does not differ, and it does not count")
-        void theUnknown() {
+        void unknownHashes() {
             assertThat(check.onReport(NodeId.of(1), 8, OptionalLong.empty())).isEmpty();
             report(2, 8, RIGHT);
             assertThat(check.unknown()).isEqualTo(ids(1));
@@ -194,8 +194,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("strangers, and indexes that are no checkpoints")
-        void strangers() {
+        @DisplayName("non-members, and indexes that are not checkpoints")
+        void nonMembersAndOtherIndexes() {
             report(1, 8, RIGHT);
 
             assertThat(report(9, 8, RIGHT)).isEmpty();
@@ -206,8 +206,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("a report of a checkpoint that was left behind; it is compared again when it has caught up")
-        void whatWasLeftBehind() {
+        @DisplayName("a report for a discarded checkpoint, but checks the server's later ones")
+        void discardedCheckpoints() {
             for (long i = 1; i <= 9; i++) {
                 report(1, i * 8, RIGHT + i);
                 report(2, i * 8, RIGHT + i);
@@ -219,7 +219,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("a report that is older than all that are kept")
-        void whatIsTooOldAtOnce() {
+        void checkpointsOlderThanAllKept() {
             for (long i = 2; i <= 9; i++) {
                 report(1, i * 8, RIGHT);
             }
@@ -231,11 +231,11 @@ class DivergenceCheckTest extends DivergenceChecks {
     }
 
     @Nested
-    @DisplayName("of a server whose state was replaced")
+    @DisplayName("after a server's state was replaced")
     class Renewed {
 
         @Test
-        @DisplayName("forgets what it said, and what it may still say of what was before")
+        @DisplayName("discards its earlier reports, and delayed ones for known checkpoints")
         void forgets() {
             divergeAt(8);
             check.forget(NodeId.of(3));
@@ -246,8 +246,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("hears at once what it says, if it is known to be of the new state")
-        void beginsAnew() {
+        @DisplayName("counts its reports immediately after a reset")
+        void startIncarnation() {
             divergeAt(8);
             check.reset(NodeId.of(3));
             assertThat(check.diverged()).isEmpty();
@@ -259,7 +259,7 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("hears what it says of later checkpoints, and names it again if that is wrong")
+        @DisplayName("detects a new divergence at a later checkpoint")
         void namesItAgain() {
             divergeAt(8);
             check.forget(NodeId.of(3));
@@ -270,8 +270,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("sees that it agrees again, even if nobody told")
-        void healsByItself() {
+        @DisplayName("clears it when it agrees again, even without a reset")
+        void clearsAServerThatAgreesAgain() {
             divergeAt(8);
             agreeAt(16);
 
@@ -281,8 +281,8 @@ class DivergenceCheckTest extends DivergenceChecks {
         }
 
         @Test
-        @DisplayName("is not deceived by an older report that was right")
-        void staysNamed() {
+        @DisplayName("does not clear it for an older matching report")
+        void staysDiverged() {
             report(1, 8, RIGHT);
             report(2, 8, RIGHT);
             divergeAt(16);
@@ -293,7 +293,7 @@ class DivergenceCheckTest extends DivergenceChecks {
     }
 
     @Test
-    @DisplayName("counts by the membership of the moment, and forgets who left")
+    @DisplayName("uses the current membership, and forgets removed members")
     void followsTheMembership() {
         divergeAt(8);
         check.membership(voters(1, 2, 4, 5));

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** A check, and what servers tell it. */
+/** Fixtures for the tests of {@link DivergenceCheck}. */
 abstract class DivergenceChecks {
 
     static final int INTERVAL = 8;
@@ -42,7 +42,7 @@ abstract class DivergenceChecks {
         return check.onReport(NodeId.of(server), checkpoint, OptionalLong.of(hash));
     }
 
-    List<FirstDifference> tell(long server, HashSpan span) {
+    List<FirstDifference> sendSpan(long server, HashSpan span) {
         return check.onSpan(NodeId.of(server), span);
     }
 

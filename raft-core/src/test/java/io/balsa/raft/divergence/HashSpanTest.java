@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HashSpanTest {
 
     @Test
-    @DisplayName("is these bytes, now and for ever")
+    @DisplayName("encodes to the golden bytes")
     void encodesToTheGoldenBytes() {
         HashSpan span = HashSpan.of(258, 1, -1);
         String hex = "0000000000000102" + "0000000000000001" + "ffffffffffffffff";
@@ -35,9 +35,9 @@ class HashSpanTest {
     }
 
     @ParameterizedTest
-    @DisplayName("is refused when its bytes are none")
+    @DisplayName("is rejected when malformed")
     @ValueSource(ints = {0, 7, 8, 9, 15, 23, 8 * (HashSpan.MAX_COUNT + 2)})
-    void refusesNonsense(int length) {
+    void rejectsInvalidFields(int length) {
         byte[] zeros = new byte[length]; // a span does not begin at index 0
 
         assertThatIllegalArgumentException().isThrownBy(() -> HashSpan.decode(zeros));
@@ -45,7 +45,7 @@ class HashSpanTest {
 
     @ParameterizedTest(
             name = "ours {0}..{1}, theirs {2}..{3}, other from {4} on, equal up to {5}, differ at {6}: {7}..{8}")
-    @DisplayName("tells where it first differs from another")
+    @DisplayName("finds its first difference from another span")
     @CsvSource({
         // both windows reach back to where the servers agreed
         "1, 16, 1, 16, 11, 8, 16, 11, 11",
@@ -63,7 +63,7 @@ class HashSpanTest {
         "17, 30, 1, 16, 11, 8, 16, 9, 16",
         "20, 30, 20, 30, 11, 8, 16, 9, 16"
     })
-    void tellsTheFirstDifference(
+    void findsTheFirstDifference(
             long ourFirst,
             long ourLast,
             long theirFirst,
@@ -81,7 +81,7 @@ class HashSpanTest {
     }
 
     @Test
-    @DisplayName("finds none in a window that was replaced meanwhile")
+    @DisplayName("finds no difference from an equal span")
     void findsNoDifference() {
         HashSpan ours = span(1, 20, Long.MAX_VALUE);
 
@@ -89,8 +89,8 @@ class HashSpanTest {
     }
 
     @Test
-    @DisplayName("says a range in words")
-    void speaks() {
+    @DisplayName("prints an index range readably")
+    void printsARange() {
         assertThat(Arrays.asList(new IndexRange(5, 5), new IndexRange(5, 9)))
                 .map(IndexRange::toString)
                 .containsExactly("at 5", "between 5 and 9");

@@ -27,8 +27,8 @@ class HashWindowTest {
     private static final int INTERVAL = 4;
 
     @Test
-    @DisplayName("rolls over one entry after the other")
-    void rollsOn() {
+    @DisplayName("hashes consecutive entries")
+    void hashesConsecutiveEntries() {
         HashWindow window = HashWindow.atStart(INTERVAL);
         assertThat(window.lastHash()).hasValue(RollingHash.START);
 
@@ -41,7 +41,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("leaves no entry out")
+    @DisplayName("rejects a gap")
     void refusesAGap() {
         HashWindow window = HashWindow.atStart(INTERVAL);
 
@@ -71,7 +71,7 @@ class HashWindowTest {
     }
 
     @ParameterizedTest(name = "after {0} entries")
-    @DisplayName("goes on after a snapshot as if there had been none")
+    @DisplayName("continues identically after a snapshot is restored")
     @ValueSource(ints = {0, 1, 4, 7, 8, 9, 50})
     void survivesASnapshot(int entries) throws IOException {
         HashWindow straight = windowAfter(entries);
@@ -89,7 +89,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("is copied as it is")
+    @DisplayName("makes independent copies")
     void copies() {
         HashWindow window = windowAfter(10);
         HashWindow copy = window.copy();
@@ -101,7 +101,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("of another size keeps as much of a snapshot as there is room for")
+    @DisplayName("with a smaller interval keeps the newest hashes of a snapshot")
     void readsAnotherSize() throws IOException {
         HashWindow large = windowAfter(10);
 
@@ -116,7 +116,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("of a server whose snapshot said nothing knows nothing, for ever, and cannot be written")
+    @DisplayName("restored without hashes stays unknown, and cannot be written")
     void staysUnknown() {
         HashWindow window = HashWindow.unknownAfter(100, INTERVAL);
         for (int index = 101; index < 120; index++) {
@@ -132,7 +132,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("is written as these bytes, now and for ever")
+    @DisplayName("encodes to the golden bytes")
     void encodesToTheGoldenBytes() throws IOException {
         HashWindow window = windowAfter(2);
         String first = hex(window.hashAt(1).getAsLong());
@@ -143,7 +143,7 @@ class HashWindowTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @DisplayName("is refused when it says what cannot be, before memory is taken for it")
+    @DisplayName("is rejected with an invalid field, before any allocation for it")
     @CsvSource({
         "02, unknown hash format version 2",
         "01ffffffffffffffff000000000000000000000000, 0 hashes up to index -1",
@@ -152,7 +152,7 @@ class HashWindowTest {
         "0100000000000000010000000000000000ffffffff, -1 hashes up to index 1",
         "0100000000000000010000000000000007000000010000000000000008, the two copies of the last hash differ"
     })
-    void refusesNonsense(String hex, String message) {
+    void rejectsInvalidFields(String hex, String message) {
         byte[] bytes = Arrays.copyOf(HexFormat.of().parseHex(hex), 29);
 
         assertThatThrownBy(() -> read(bytes, INTERVAL))
@@ -161,7 +161,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("is refused at every length but its own")
+    @DisplayName("is rejected when truncated")
     void refusesTruncatedBytes() throws IOException {
         byte[] whole = written(windowAfter(3));
 

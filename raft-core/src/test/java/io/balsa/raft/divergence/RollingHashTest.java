@@ -17,8 +17,8 @@ class RollingHashTest {
     private static final byte[] NOTHING = {};
 
     @Test
-    @DisplayName("is these numbers, now and for ever")
-    void isTheGoldenNumbers() {
+    @DisplayName("produces the golden values")
+    void producesTheGoldenValues() {
         long first = RollingHash.next(RollingHash.START, 1, 1, buffer(""), NOTHING);
         long second = RollingHash.next(first, 2, 0, buffer("put key value"), bytes("ok"));
         long third = RollingHash.next(second, 3, 3, buffer("0123456789".repeat(8)), bytes("abc".repeat(11)));
@@ -29,7 +29,7 @@ class RollingHashTest {
     }
 
     @Test
-    @DisplayName("does not depend on where the bytes lie, and does not move the buffer")
+    @DisplayName("does not depend on the kind of buffer, and does not move it")
     void dependsOnContentOnly() {
         byte[] command = bytes("a command of more than eight bytes");
         ByteBuffer direct = ByteBuffer.allocateDirect(100).position(3);
@@ -46,7 +46,7 @@ class RollingHashTest {
 
     @Test
     @DisplayName(
-            "tells apart what went before, index, kind, payload and result, and where one ends and the next begins")
+            "depends on the previous hash, index, kind, payload, result and the boundary between the last two")
     void dependsOnEverything() {
         Set<Long> hashes = new TreeSet<>();
         hashes.add(RollingHash.next(RollingHash.START, 1, 0, buffer("ab"), bytes("c")));
@@ -90,8 +90,8 @@ class RollingHashTest {
     }
 
     @Test
-    @DisplayName("does not repeat itself over two hundred thousand entries that say the same, nor after a difference")
-    void neverForgets() {
+    @DisplayName("never repeats over two long runs of equal entries that differ only in the first")
+    void differencesPersist() {
         Set<Long> seen = new TreeSet<>();
         long straight = RollingHash.START;
         long other = RollingHash.next(RollingHash.START, 1, 0, buffer("x"), bytes("2"));

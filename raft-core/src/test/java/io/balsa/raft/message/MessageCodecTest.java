@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Messages as bytes: pinned, and safe against any bytes that a network may bring. */
+/** Pins the wire format, and checks that the decoder handles arbitrary bytes. */
 @DisplayName("A message")
 class MessageCodecTest {
 
@@ -36,7 +36,7 @@ class MessageCodecTest {
     private static final String HEADER_REST = "000000000000000500000000000000010000000000000002";
     private static final String LAST_HEX = "00000000000000090000000000000004";
 
-    /** Each kind of message, and the bytes that stand for it on the wire, for ever. */
+    /** Each kind of message with its wire bytes, which must never change. */
     static Stream<Arguments> kinds() {
         EntryRun commands =
                 EntryRun.of(10, 4, EntryKind.COMMAND, List.of(new byte[] {1, 2}, new byte[0], new byte[] {3}));
@@ -139,7 +139,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @DisplayName("is encoded as it always was")
+    @DisplayName("encodes to its golden bytes")
     void hasPinnedBytes(Message message, String hex) {
         byte[] bytes = bytesOf(message);
 
@@ -148,8 +148,8 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @DisplayName("comes back as it was")
-    void comesBack(Message message, String hex) {
+    @DisplayName("decodes from its golden bytes")
+    void decodesTheGoldenBytes(Message message, String hex) {
         Message decoded = MessageCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)));
 
         assertThat(decoded).isEqualTo(message);
@@ -157,8 +157,8 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @DisplayName("may be anywhere in a buffer, on the heap or not")
-    void comesFromAnyBuffer(Message message, String hex) {
+    @DisplayName("decodes from an offset in a direct buffer")
+    void decodesFromADirectBuffer(Message message, String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
         ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length + 7)
                 .position(5)
@@ -173,8 +173,8 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @DisplayName("that ends too soon is malformed, or an AppendEntries with fewer runs")
-    void isNotCut(Message message, String hex) {
+    @DisplayName("that is truncated is malformed, or an AppendEntries with fewer runs")
+    void rejectsTruncatedBytes(Message message, String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
 
         for (int length = 0; length < bytes.length; length++) {
@@ -188,8 +188,8 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @DisplayName("with a byte too many is malformed")
-    void hasNoTail(Message message, String hex) {
+    @DisplayName("with a trailing byte is malformed")
+    void rejectsTrailingBytes(Message message, String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
 
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
@@ -214,8 +214,8 @@ class MessageCodecTest {
 
     @Tag("long")
     @Test
-    @DisplayName("that was damaged is a message or malformed, and nothing else ever")
-    void survivesDamage() {
+    @DisplayName("that is corrupted either decodes or is reported as malformed")
+    void survivesCorruption() {
         Random random = new Random(20_261_122);
         List<byte[]> messages =
                 kinds().map(kind -> bytesOf((Message) kind.get()[0])).toList();
@@ -262,8 +262,8 @@ class MessageCodecTest {
     }
 
     @Test
-    @DisplayName("has entries in order and without a gap, none of them of a later term than its own")
-    void cannotBeWrong() {
+    @DisplayName("rejects entries with a gap, a decreasing term or a term above its own")
+    void rejectsInconsistentEntries() {
         EntryRun gap = EntryRun.of(11, 4, EntryKind.COMMAND, List.of(new byte[1]));
         EntryRun back = EntryRun.of(10, 3, EntryKind.COMMAND, List.of(new byte[1]));
         EntryRun future = EntryRun.of(10, 6, EntryKind.COMMAND, List.of(new byte[1]));

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever a peer sends is a message or malformed: never another exception, and never more memory than its own size
- * explains. {@code -Dfuzz.messages=5000000} makes it long, {@code -Dfuzz.seed=…} another one.
+ * Checks that any input decodes or is reported as malformed, with allocation proportional to its size. Use
+ * {@code -Dfuzz.messages=5000000} for a long run and {@code -Dfuzz.seed=…} for another seed.
  */
 @Tag("long")
 @DisplayName("Mutated bytes")
@@ -24,12 +24,12 @@ class MessageFuzzTest {
     private static final int MESSAGES = Integer.getInteger("fuzz.messages", 200_000);
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_124L);
 
-    /** What a message may take: a few objects for each byte of it, and what an exception with its trace takes. */
+    /** The allocation limit: a few objects per input byte, plus an exception with its stack trace. */
     private static final int BYTES_PER_BYTE = 64;
 
     private static final int BYTES_FOR_ANY = 32 << 10;
 
-    /** Numbers that are on the edge of something. */
+    /** Boundary values. */
     private static final long[] NUMBERS = {
         0,
         1,
@@ -52,7 +52,7 @@ class MessageFuzzTest {
             .toList();
 
     @Test
-    @DisplayName("are a message or malformed, and take no more memory than their size explains")
+    @DisplayName("decode or are reported as malformed, with allocation proportional to their size")
     void areMessagesOrMalformed() {
         long decoded = 0;
         long worstBytes = 0;
@@ -62,7 +62,7 @@ class MessageFuzzTest {
             long limit = BYTES_FOR_ANY + (long) BYTES_PER_BYTE * bytes.length;
             long taken = allocatedFor(bytes);
             for (int chance = 0; taken > limit && chance < 3; chance++) {
-                taken = allocatedFor(bytes); // until now, it may have been classes that were loaded
+                taken = allocatedFor(bytes); // class loading may have inflated the first measurement
             }
             worstBytes = Math.max(worstBytes, taken);
             if (taken > limit) {

@@ -1,7 +1,7 @@
 package io.balsa.raft.session;
 
 import static io.balsa.raft.session.TableDriver.refused;
-import static io.balsa.raft.session.TableDriver.said;
+import static io.balsa.raft.session.TableDriver.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -43,7 +43,7 @@ final class BoundSessionsTest {
 
         driver.scope = new SessionScope(3, 7);
 
-        assertThat(said(driver.run(session, 1, 0, "a"))).startsWith("again");
+        assertThat(describe(driver.run(session, 1, 0, "a"))).startsWith("again");
     }
 
     @Test
@@ -73,7 +73,7 @@ final class BoundSessionsTest {
         TableDriver restored =
                 new TableDriver(SessionTable.readFrom(input(HexFormat.of().parseHex(GOLDEN))));
         restored.skip(3);
-        assertThat(said(restored.run(bound, 1, 0, "a"))).isEqualTo("again 3/7 1:a");
+        assertThat(describe(restored.run(bound, 1, 0, "a"))).isEqualTo("again 3/7 1:a");
     }
 
     private void save(SessionTable journalled) throws IOException {

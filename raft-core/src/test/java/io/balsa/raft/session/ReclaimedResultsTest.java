@@ -1,7 +1,7 @@
 package io.balsa.raft.session;
 
 import static io.balsa.raft.session.TableDriver.refused;
-import static io.balsa.raft.session.TableDriver.said;
+import static io.balsa.raft.session.TableDriver.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -46,10 +46,10 @@ final class ReclaimedResultsTest {
     void theLeastRecentlyUsedSessionLosesItsResultsAndNoOtherDoes() {
         fillCount();
 
-        assertThat(said(driver.run(living, 1, 0, "c"))).startsWith("first");
+        assertThat(describe(driver.run(living, 1, 0, "c"))).startsWith("first");
 
         assertThat(driver.table.keptCount()).isEqualTo(4);
-        assertThat(said(driver.run(newer, 1, 0, "b"))).startsWith("again");
+        assertThat(describe(driver.run(newer, 1, 0, "b"))).startsWith("again");
     }
 
     @Test
@@ -60,7 +60,7 @@ final class ReclaimedResultsTest {
         for (long sequence = 1; sequence <= 4; sequence++) {
             assertThat(driver.run(oldest, sequence, 0, "a")).isEqualTo(refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
         }
-        assertThat(said(driver.run(oldest, 5, 0, "d"))).startsWith("first");
+        assertThat(describe(driver.run(oldest, 5, 0, "d"))).startsWith("first");
     }
 
     @Test
@@ -79,8 +79,8 @@ final class ReclaimedResultsTest {
 
         driver.run(living, 1, 0, "c".repeat(25));
 
-        assertThat(said(driver.run(living, 1, 0, "c".repeat(25)))).startsWith("again");
-        assertThat(said(driver.run(newer, 1, 0, "b".repeat(25)))).startsWith("again");
+        assertThat(describe(driver.run(living, 1, 0, "c".repeat(25)))).startsWith("again");
+        assertThat(describe(driver.run(newer, 1, 0, "b".repeat(25)))).startsWith("again");
         assertThat(driver.run(oldest, 1, 0, "a".repeat(25)))
                 .isEqualTo(new SessionAnswer.ResultDropped(appliedAt, TableDriver.TERM));
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The answer to a session's request")
+@DisplayName("A session reply")
 class SessionAnswerTest {
 
     private static final byte[] HI = {0x68, 0x69};
@@ -36,14 +36,14 @@ class SessionAnswerTest {
     }
 
     @ParameterizedTest
-    @DisplayName("is these bytes, now and for ever")
+    @DisplayName("encodes to the golden bytes")
     @MethodSource("golden")
     void encodesToTheGoldenBytes(SessionAnswer answer, String hex) {
         assertThat(HexFormat.of().formatHex(answer.encode())).isEqualTo(hex);
     }
 
     @ParameterizedTest
-    @DisplayName("of old is still understood")
+    @DisplayName("decodes from the golden bytes")
     @MethodSource("golden")
     void decodesTheGoldenBytes(SessionAnswer answer, String hex) {
         SessionAnswer decoded = SessionAnswer.decode(HexFormat.of().parseHex(hex));
@@ -52,7 +52,7 @@ class SessionAnswerTest {
     }
 
     @ParameterizedTest
-    @DisplayName("is refused when it ends too soon, or, but for a result, too late")
+    @DisplayName("is rejected when truncated, or with trailing bytes that are not a result")
     @MethodSource("golden")
     void refusesOtherLengths(SessionAnswer answer, String hex) {
         byte[] whole = HexFormat.of().parseHex(hex);
@@ -69,7 +69,7 @@ class SessionAnswerTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @DisplayName("is refused when it says what cannot be")
+    @DisplayName("is rejected with an invalid field")
     @CsvSource({
         "0202, of an unknown version: 2 bytes that begin with 2",
         "0100, unknown session reply kind 0",
@@ -78,14 +78,14 @@ class SessionAnswerTest {
         "010706, unknown refusal code 6",
         "0107ff, unknown refusal code -1"
     })
-    void refusesNonsense(String hex, String message) {
+    void rejectsInvalidFields(String hex, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SessionAnswer.decode(HexFormat.of().parseHex(hex)))
                 .withMessageContaining(message);
     }
 
     @Test
-    @DisplayName("is refused as an illegal argument, or understood, whatever the bytes are")
+    @DisplayName("is rejected or round-trips for random bytes")
     void refusesRandomBytes() {
         long seed = 63;
         Random random = new Random(seed);

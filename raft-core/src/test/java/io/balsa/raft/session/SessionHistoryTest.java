@@ -26,7 +26,7 @@ class SessionHistoryTest {
     private static final int ENTRIES = 3_000;
 
     @ParameterizedTest(name = "seed {0}")
-    @DisplayName("a table that was restored from a snapshot answers as one that never was")
+    @DisplayName("a table restored from snapshots replies like one that applied every entry")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void survivesSnapshots(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
@@ -55,7 +55,7 @@ class SessionHistoryTest {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @DisplayName("a table does what a slow and simple one does, within its limits, and every kind of answer is given")
+    @DisplayName("a table matches the reference model, keeps its limits and gives every kind of reply")
     @ValueSource(longs = {11, 12, 13, 14})
     void doesWhatTheModelDoes(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -68,7 +68,7 @@ class SessionHistoryTest {
             driver.skip(random.nextInt(4));
             byte[] payload = history.next(driver.index + 1);
             int ranBefore = driver.ran.size();
-            String actual = TableDriver.said(driver.applyBytes(payload));
+            String actual = TableDriver.describe(driver.applyBytes(payload));
             String expected = model.apply(driver.index, SessionRequest.decode(ByteBuffer.wrap(payload)));
 
             assertThat(actual).as("entry %d, seed %d", entry, seed).isEqualTo(expected);
@@ -103,7 +103,7 @@ class SessionHistoryTest {
         return bytes.toByteArray();
     }
 
-    /** What clients might say: most of it sensible, some of it late, repeated or wrong. */
+    /** Generates client requests: mostly valid, but some late, repeated or wrong. */
     private static final class History {
 
         private final SplittableRandom random;
@@ -138,7 +138,7 @@ class SessionHistoryTest {
         }
     }
 
-    /** The same rules, written down without any thought of speed. */
+    /** A naive reference implementation of the table. */
     private static final class Model implements SessionRequest.Handler<String> {
 
         private static final class One {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The request of a session")
+@DisplayName("A session request")
 class SessionRequestTest {
 
     static Stream<Arguments> golden() {
@@ -31,14 +31,14 @@ class SessionRequestTest {
     }
 
     @ParameterizedTest
-    @DisplayName("is these bytes, now and for ever")
+    @DisplayName("encodes to the golden bytes")
     @MethodSource("golden")
     void encodesToTheGoldenBytes(SessionRequest request, String hex) {
         assertThat(HexFormat.of().formatHex(request.encode())).isEqualTo(hex);
     }
 
     @ParameterizedTest
-    @DisplayName("of old is still understood")
+    @DisplayName("decodes from the golden bytes")
     @MethodSource("golden")
     void decodesTheGoldenBytes(SessionRequest request, String hex) {
         assertThat(decode(hex)).isEqualTo(request);
@@ -53,7 +53,7 @@ class SessionRequestTest {
     }
 
     @Test
-    @DisplayName("stands between a buffer's position and its limit, and leaves both where they are")
+    @DisplayName("decodes from a buffer's position to its limit, without moving them")
     void isFoundWithinABuffer() {
         byte[] request = new SessionRequest.Command(7, 1, 0, bytes("hi")).encode();
         ByteBuffer around = ByteBuffer.allocate(request.length + 9).put(5, request);
@@ -73,7 +73,7 @@ class SessionRequestTest {
     }
 
     @ParameterizedTest
-    @DisplayName("is refused when it ends too soon, or, but for a command, too late")
+    @DisplayName("is rejected when truncated, or with trailing bytes that are not a command")
     @MethodSource("golden")
     void refusesOtherLengths(SessionRequest request, String hex) {
         byte[] whole = HexFormat.of().parseHex(hex);
@@ -90,7 +90,7 @@ class SessionRequestTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @DisplayName("is refused when it says what cannot be")
+    @DisplayName("is rejected with an invalid field")
     @CsvSource({
         "02010000000000000001, unknown session request version 2",
         "00010000000000000001, unknown session request version 0",
@@ -107,12 +107,12 @@ class SessionRequestTest {
         "0104000000000000000100000000000000050000000000000005, command 5 is sent although",
         "010400000000000000018000000000000000ffffffffffffffff, invalid acknowledged sequence number"
     })
-    void refusesNonsense(String hex, String message) {
+    void rejectsInvalidFields(String hex, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> decode(hex)).withMessageContaining(message);
     }
 
     @Test
-    @DisplayName("is refused as an illegal argument, or understood, whatever the bytes are")
+    @DisplayName("is rejected or round-trips for random bytes")
     void refusesRandomBytes() {
         long seed = 20_261_122;
         Random random = new Random(seed);
@@ -135,8 +135,8 @@ class SessionRequestTest {
     }
 
     @Test
-    @DisplayName("of a later release is told from one that nobody understands")
-    void knowsTheFuture() {
+    @DisplayName("of a later version is distinguished from a malformed one")
+    void recognizesLaterVersions() {
         assertThat(List.of("02", "7f01")).allMatch(hex -> SessionRequest.hasLaterVersion(buffer(hex)));
         assertThat(List.of("", "00", "01", "80", "ff01")).noneMatch(hex -> SessionRequest.hasLaterVersion(buffer(hex)));
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("What a snapshot says of sessions")
+@DisplayName("A snapshot's session section")
 class SessionSectionTest {
 
     private static final SessionLimits LIMITS = new SessionLimits(2, 4, 5, 8, 12);
@@ -51,25 +51,25 @@ class SessionSectionTest {
             "00000000"); // 22: results
 
     @Test
-    @DisplayName("is these bytes, now and for ever")
+    @DisplayName("encodes to the golden bytes")
     void encodesToTheGoldenBytes() throws IOException {
         assertThat(hexOf(goldenTable())).isEqualTo(String.join("", GOLDEN));
     }
 
     @Test
-    @DisplayName("of old is still understood")
+    @DisplayName("decodes from the golden bytes")
     void decodesTheGoldenBytes() throws IOException {
         TableDriver driver = new TableDriver(read(String.join("", GOLDEN)));
         driver.index = 5;
 
-        assertThat(TableDriver.said(driver.run(1, 2, 1, "b"))).isEqualTo("again 4/7 2:b");
+        assertThat(TableDriver.describe(driver.run(1, 2, 1, "b"))).isEqualTo("again 4/7 2:b");
         assertThat(driver.run(1, 3, 1, "ccccccccc")).isEqualTo(new SessionAnswer.ResultDropped(5, 7));
         assertThat(driver.keepAlive(2, 0)).isEqualTo(new SessionAnswer.KeptAlive());
     }
 
     @Test
-    @DisplayName("stays as it was when the table goes on")
-    void isAPictureOfAMoment() throws IOException {
+    @DisplayName("is unaffected by later changes to the table")
+    void isUnaffectedByLaterChanges() throws IOException {
         SessionTable table = goldenTable();
         SessionSection captured = table.capture();
         TableDriver driver = new TableDriver(table);
@@ -101,7 +101,7 @@ class SessionSectionTest {
     }
 
     @Test
-    @DisplayName("ends where it ends, so that something else may follow")
+    @DisplayName("is read without consuming the bytes that follow it")
     void readsNoFurther() throws IOException {
         byte[] more = HexFormat.of().parseHex(String.join("", GOLDEN) + "2a");
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(more));
@@ -112,7 +112,7 @@ class SessionSectionTest {
     }
 
     @Test
-    @DisplayName("is refused at every length but its own")
+    @DisplayName("is rejected when truncated")
     void refusesTruncatedBytes() {
         byte[] whole = HexFormat.of().parseHex(String.join("", GOLDEN));
 
@@ -123,7 +123,7 @@ class SessionSectionTest {
     }
 
     @ParameterizedTest(name = "{1} at {0}: {2}")
-    @DisplayName("is refused when it says what cannot be, before memory is taken for it")
+    @DisplayName("is rejected with an invalid field, before any allocation for it")
     @CsvSource({
         "0, 02, the session ids do not fit format version 2",
         "0, 03, unknown session format version 3",
@@ -149,7 +149,7 @@ class SessionSectionTest {
         "20, 0000000000000005, two sessions were used by entry 5",
         "22, 00000004, 4 results too many"
     })
-    void refusesNonsense(int part, String replacement, String message) {
+    void rejectsInvalidFields(int part, String replacement, String message) {
         List<String> parts = new ArrayList<>(GOLDEN);
         parts.set(part, replacement);
 
@@ -184,7 +184,7 @@ class SessionSectionTest {
     }
 
     @Test
-    @DisplayName("is as long as it says before it is written")
+    @DisplayName("reports its encoded size in advance")
     void length() throws IOException {
         TableDriver driver = new TableDriver(LIMITS);
         assertThat(driver.table.capture().sizeBytes()).isEqualTo(5);
@@ -200,7 +200,7 @@ class SessionSectionTest {
     }
 
     @Test
-    @DisplayName("stays as it was when results are acknowledged, though they are shared with the table, time and again")
+    @DisplayName("is unaffected when results that it shares with the table are acknowledged")
     void sharedUntilChanged() throws IOException {
         TableDriver driver = new TableDriver(LIMITS);
         long session = driver.open(100);

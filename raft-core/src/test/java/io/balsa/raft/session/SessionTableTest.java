@@ -5,7 +5,7 @@ import static io.balsa.raft.session.SessionRefusal.SEQUENCE_REUSED;
 import static io.balsa.raft.session.SessionRefusal.SESSION_EXPIRED;
 import static io.balsa.raft.session.SessionRefusal.TOO_MANY_UNACKNOWLEDGED;
 import static io.balsa.raft.session.TableDriver.refused;
-import static io.balsa.raft.session.TableDriver.said;
+import static io.balsa.raft.session.TableDriver.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("Thesis 6.3: a table of sessions")
+@DisplayName("Thesis 6.3: a session table")
 class SessionTableTest {
 
     private static final long LONG = 1_000_000;
@@ -38,22 +38,22 @@ class SessionTableTest {
     class ExactlyOnce {
 
         @Test
-        @DisplayName("the first time it is run")
+        @DisplayName("a new command is run")
         void runsItTheFirstTime() {
             long session = driver.open(LONG);
 
-            assertThat(said(driver.run(session, 1, 0, "a"))).isEqualTo("first 2/7 1:a");
+            assertThat(describe(driver.run(session, 1, 0, "a"))).isEqualTo("first 2/7 1:a");
         }
 
         @Test
-        @DisplayName("a repetition is answered with the first result and the first index, and not run")
+        @DisplayName("a retry returns the original result and index, and is not run")
         void answersARepetition() {
             long session = driver.open(LONG);
             driver.run(session, 1, 0, "a");
             driver.run(session, 2, 0, "b");
 
-            assertThat(said(driver.run(session, 1, 0, "a"))).isEqualTo("again 2/7 1:a");
-            assertThat(said(driver.run(session, 1, 0, "a"))).isEqualTo("again 2/7 1:a");
+            assertThat(describe(driver.run(session, 1, 0, "a"))).isEqualTo("again 2/7 1:a");
+            assertThat(describe(driver.run(session, 1, 0, "a"))).isEqualTo("again 2/7 1:a");
             assertThat(driver.ran).containsExactly("a", "b");
         }
 
@@ -64,8 +64,8 @@ class SessionTableTest {
             long other = driver.open(LONG);
             driver.run(session, 1, 0, "a");
 
-            assertThat(said(driver.run(session, 2, 0, "a"))).isEqualTo("first 4/7 2:a");
-            assertThat(said(driver.run(other, 1, 0, "a"))).isEqualTo("first 5/7 3:a");
+            assertThat(describe(driver.run(session, 2, 0, "a"))).isEqualTo("first 4/7 2:a");
+            assertThat(describe(driver.run(other, 1, 0, "a"))).isEqualTo("first 5/7 3:a");
         }
 
         @Test
@@ -82,7 +82,7 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("what was acknowledged is forgotten, and comes too late")
+        @DisplayName("an acknowledged result is discarded, and its retry is refused")
         void refusesWhatWasAcknowledged() {
             long session = driver.open(LONG);
             driver.run(session, 1, 0, "a");
@@ -94,7 +94,7 @@ class SessionTableTest {
 
         @Test
         @DisplayName("a number that was acknowledged without having been run is not run any more")
-        void closesTheDoorBehindAnAbandonedCommand() {
+        void refusesAnAbandonedCommand() {
             long session = driver.open(LONG);
             driver.run(session, 2, 1, "b");
 
@@ -103,7 +103,7 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("an acknowledgement that comes late takes nothing back")
+        @DisplayName("a stale acknowledgement has no effect")
         void keepsTheHighestAcknowledgement() {
             long session = driver.open(LONG);
             driver.keepAlive(session, 5);
@@ -113,7 +113,7 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("another command under a number that was run is refused, and gets nobody else's result")
+        @DisplayName("a different command with a used sequence number is refused")
         void refusesAnotherCommandUnderTheSameNumber() {
             long session = driver.open(LONG);
             driver.run(session, 1, 0, "a");
@@ -137,11 +137,11 @@ class SessionTableTest {
 
             assertThat(driver.run(session, 5, 0, "e")).isEqualTo(refused(TOO_MANY_UNACKNOWLEDGED));
             assertThat(driver.run(session, Long.MAX_VALUE, 0, "e")).isEqualTo(refused(TOO_MANY_UNACKNOWLEDGED));
-            assertThat(said(driver.run(session, 5, 1, "e"))).isEqualTo("first 8/7 5:e");
+            assertThat(describe(driver.run(session, 5, 1, "e"))).isEqualTo("first 8/7 5:e");
         }
 
         @Test
-        @DisplayName("so is a command when all sessions together keep too many; a repetition is answered still")
+        @DisplayName("a full table refuses new commands, but still answers retries")
         void refusesTooManyInAll() {
             long session = driver.open(LONG);
             long other = driver.open(LONG);
@@ -151,18 +151,18 @@ class SessionTableTest {
             }
 
             assertThat(driver.run(session, 4, 0, "c")).isEqualTo(refused(TOO_MANY_UNACKNOWLEDGED));
-            assertThat(said(driver.run(session, 1, 0, "a"))).startsWith("again");
+            assertThat(describe(driver.run(session, 1, 0, "a"))).startsWith("again");
             assertThat(driver.close(other)).isEqualTo(new SessionAnswer.Closed());
-            assertThat(said(driver.run(session, 4, 0, "c"))).startsWith("first");
+            assertThat(describe(driver.run(session, 4, 0, "c"))).startsWith("first");
         }
 
         @Test
-        @DisplayName("a result too long to keep is answered once, and then only that it was there")
+        @DisplayName("an oversized result is returned once, and reported as dropped to a retry")
         void dropsALongResult() {
             long session = driver.open(LONG);
             String command = "x".repeat(30);
 
-            assertThat(said(driver.run(session, 1, 0, command))).isEqualTo("first 2/7 1:" + command);
+            assertThat(describe(driver.run(session, 1, 0, command))).isEqualTo("first 2/7 1:" + command);
             assertThat(driver.run(session, 1, 0, command)).isEqualTo(new SessionAnswer.ResultDropped(2, 7));
             assertThat(driver.ran).hasSize(1);
             assertThat(driver.table.keptBytes()).isZero();
@@ -170,21 +170,21 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("results of exactly the bytes that there is room for are kept")
-        void fillsTheRoomExactly() {
+        @DisplayName("results that exactly reach the byte limit are kept")
+        void keepsResultsAtTheByteLimit() {
             long session = driver.open(LONG);
             driver.run(session, 1, 0, "x".repeat(8));
             driver.run(session, 2, 0, "x".repeat(8));
             driver.run(session, 3, 0, "");
 
             assertThat(driver.table.keptBytes()).isEqualTo(20);
-            assertThat(said(driver.run(session, 2, 0, "x".repeat(8)))).startsWith("again 3/7");
+            assertThat(describe(driver.run(session, 2, 0, "x".repeat(8)))).startsWith("again 3/7");
             assertThat(driver.run(session, 3, 0, "")).isEqualTo(new SessionAnswer.ResultDropped(4, 7));
         }
 
         @Test
-        @DisplayName("results that all sessions together have no room for are dropped likewise")
-        void dropsWhatIsTooMuchInAll() {
+        @DisplayName("results beyond the shared byte limit are dropped")
+        void dropsResultsBeyondTheSharedLimit() {
             long session = driver.open(LONG);
             long other = driver.open(LONG);
             driver.run(session, 1, 0, "x".repeat(18));
@@ -194,13 +194,13 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("an acknowledgement makes room")
-        void makesRoom() {
+        @DisplayName("an acknowledgement frees space")
+        void freesSpaceOnAcknowledgement() {
             long session = driver.open(LONG);
             driver.run(session, 1, 0, "x".repeat(18));
             driver.run(session, 2, 1, "y".repeat(18));
 
-            assertThat(said(driver.run(session, 2, 1, "y".repeat(18)))).startsWith("again");
+            assertThat(describe(driver.run(session, 2, 1, "y".repeat(18)))).startsWith("again");
             assertThat(driver.table.keptBytes()).isEqualTo(20);
         }
     }
@@ -210,7 +210,7 @@ class SessionTableTest {
     class Expiry {
 
         @Test
-        @DisplayName("that was not used in more entries than it asked for, and not one entry sooner")
+        @DisplayName("that was unused for more entries than its expiry, and no sooner")
         void expiresAfterSoManyEntries() {
             long session = driver.open(10);
             driver.skip(9);
@@ -235,7 +235,7 @@ class SessionTableTest {
         }
 
         @ParameterizedTest
-        @DisplayName("only for want of use: every entry that names it is one, be it refused or repeated")
+        @DisplayName("only when unused: refused and retried commands count as use")
         @ValueSource(strings = {"first", "repeated", "refused", "keep alive"})
         void countsEachUse(String use) {
             long session = driver.open(10);
@@ -253,7 +253,7 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("at the next entry of any session, each after its own time")
+        @DisplayName("at the next entry of any session, according to its own expiry")
         void expiresEachAfterItsTime() {
             driver.open(5);
             driver.open(50);
@@ -306,16 +306,16 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("for good: its id is never given again, and one that never was is answered the same")
-        void knowsNoStrangers() {
+        @DisplayName("without a trace: an id that never existed is also refused as expired")
+        void refusesAnUnknownId() {
             driver.open(LONG);
 
             assertThat(driver.run(999, 1, 0, "a")).isEqualTo(refused(SESSION_EXPIRED));
         }
 
         @Test
-        @DisplayName("that may live longest, without an overflow")
-        void livesLong() {
+        @DisplayName("no sooner for an overflow of the maximum expiry")
+        void maximumExpiryDoesNotOverflow() {
             driver.skip(Long.MAX_VALUE - 100);
             long session = driver.open(SessionRequest.MAX_EXPIRY_ENTRIES);
 
@@ -324,8 +324,8 @@ class SessionTableTest {
     }
 
     @Nested
-    @DisplayName("faced with bytes that are no request,")
-    class Nonsense {
+    @DisplayName("given an invalid request,")
+    class InvalidRequests {
 
         @Test
         @DisplayName("stops rather than skip an unknown kind, length or version")
@@ -339,8 +339,8 @@ class SessionTableTest {
         }
 
         @Test
-        @DisplayName("stops if a later release wrote them, for others may understand them")
-        void stopsAtTheFuture() {
+        @DisplayName("stops at a later version, which other nodes may understand")
+        void stopsAtALaterVersion() {
             assertThatIllegalStateException()
                     .isThrownBy(() -> driver.applyBytes(new byte[] {2, 1, 0}))
                     .withMessageContaining("at index 1")
@@ -350,7 +350,7 @@ class SessionTableTest {
 
     @Test
     @DisplayName("takes entries in the order of the log only")
-    void insistsOnTheOrder() {
+    void requiresLogOrder() {
         long session = driver.open(LONG);
         ByteBuffer again = ByteBuffer.wrap(new SessionRequest.Close(session).encode());
 

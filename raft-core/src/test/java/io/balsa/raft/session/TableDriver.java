@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A table of sessions and a state machine that remembers what it ran; each call is one entry of the log. */
+/** A session table with a state machine that records its commands. Each call applies one log entry. */
 final class TableDriver {
 
     static final long TERM = 7;
@@ -55,7 +55,7 @@ final class TableDriver {
         return (ran.size() + ":" + text).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Other entries are applied, of which a table hears nothing. */
+    /** Advances the index past entries that do not concern the table. */
     void skip(long entries) {
         index += entries;
     }
@@ -64,8 +64,8 @@ final class TableDriver {
         return new SessionAnswer.Refused(reason);
     }
 
-    /** What an answer says, for comparison. */
-    static String said(SessionAnswer answer) {
+    /** Formats a reply for comparison. */
+    static String describe(SessionAnswer answer) {
         if (answer instanceof SessionAnswer.Executed executed) {
             return (executed.repeated() ? "again " : "first ") + executed.index() + "/" + executed.term() + " "
                     + new String(executed.result(), StandardCharsets.UTF_8);

@@ -48,7 +48,7 @@ class Section5_InstallSnapshotTest {
     private static void receives(TestServer server, SnapshotInfo snapshot, int offset, int length) {
         SnapshotBytes data = SnapshotBytes.of(ByteBuffer.allocate(length));
         server.receives(new InstallSnapshot(2, ONE, TWO, snapshot, offset, data));
-        server.storesPieces();
+        server.storesChunks();
     }
 
     private static InstallSnapshotReply has(long bytes) {
@@ -61,7 +61,7 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("stores the pieces, and says how much it has")
-    void storesPieces() {
+    void storesChunks() {
         TestServer server = server();
 
         receives(server, SNAPSHOT, 0, 0);
@@ -80,7 +80,7 @@ class Section5_InstallSnapshotTest {
         server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 0, data));
         server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 2, data));
 
-        server.storesPieces();
+        server.storesChunks();
 
         assertThat(server.takeSent()).containsExactly(has(2));
     }
@@ -162,7 +162,7 @@ class Section5_InstallSnapshotTest {
         server.receives(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 0));
 
         server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 4, SnapshotBytes.of(ByteBuffer.allocate(2))));
-        server.storesPieces();
+        server.storesChunks();
 
         assertThat(server.core().lastIndex()).isEqualTo(6);
         assertThat(server.core().commitIndex()).isEqualTo(5);
@@ -201,7 +201,7 @@ class Section5_InstallSnapshotTest {
         receives(server, SNAPSHOT, 0, 4);
         server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 4, SnapshotBytes.of(ByteBuffer.allocate(2))));
         server.receives(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 6));
-        server.storesPieces();
+        server.storesChunks();
         server.persists();
         return server;
     }
@@ -241,7 +241,7 @@ class Section5_InstallSnapshotTest {
         TestServer server = server();
 
         server.receives(new InstallSnapshot(1, ONE, TWO, SNAPSHOT, 0, SnapshotBytes.NONE));
-        server.storesPieces();
+        server.storesChunks();
 
         assertThat(server.takeSent()).containsExactly(new InstallSnapshotReply(2, TWO, ONE, LogPosition.ZERO, 0));
         assertThat(server.core().leader()).isEmpty();
