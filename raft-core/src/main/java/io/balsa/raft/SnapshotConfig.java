@@ -82,7 +82,13 @@ public final class SnapshotConfig {
         return chunkBytes;
     }
 
-    /** The former name of {@link #chunkBytes()}, which new code should use. */
+    /**
+     * The former name of {@link #chunkBytes()}.
+     *
+     * @deprecated use {@link #chunkBytes()}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public int pieceBytes() {
         return chunkBytes;
     }
@@ -170,7 +176,13 @@ public final class SnapshotConfig {
             return this;
         }
 
-        /** The former name of {@link #chunkBytes(int)}, which new code should use. */
+        /**
+         * The former name of {@link #chunkBytes(int)}.
+         *
+         * @deprecated use {@link #chunkBytes(int)}
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester")
         public Builder pieceBytes(int pieceBytes) {
             return chunkBytes(pieceBytes);
         }

@@ -24,7 +24,7 @@ class MemoryBudgetTest {
     private static long held(RaftConfig config, int members) {
         long read = Math.min(MIB, config.memoryBudget() / 64);
         long message = Math.max(config.maxCommandBytes(), config.maxBatchBytes());
-        long piece = config.snapshots().pieceBytes();
+        long piece = config.snapshots().chunkBytes();
         long proposals = config.maxPendingBytes();
         long committed = config.maxPendingBytes() + Math.max(read, message);
         long log = 2 * config.logCacheBytes() + 2 * message;
@@ -70,7 +70,7 @@ class MemoryBudgetTest {
         assertThat(config.logCacheBytes()).isEqualTo(16 * MIB);
         assertThat(config.maxInflightBytes()).isEqualTo(16 * MIB);
         assertThat(config.maxBatchBytes()).isEqualTo(1 << 20);
-        assertThat(config.snapshots().pieceBytes()).isEqualTo(1 << 20);
+        assertThat(config.snapshots().chunkBytes()).isEqualTo(1 << 20);
     }
 
     @Test
@@ -84,7 +84,7 @@ class MemoryBudgetTest {
         assertThat(config.logCacheBytes()).isBetween(384 * KIB, 2 * MIB);
         assertThat(config.maxInflightBytes()).isBetween(384 * KIB, 2 * MIB);
         assertThat(config.maxBatchBytes()).isBetween(256 << 10, 512 << 10);
-        assertThat(config.snapshots().pieceBytes()).isBetween(256 << 10, 512 << 10);
+        assertThat(config.snapshots().chunkBytes()).isBetween(256 << 10, 512 << 10);
     }
 
     @ParameterizedTest
@@ -104,6 +104,7 @@ class MemoryBudgetTest {
 
     @Test
     @DisplayName("says nothing about what is set by itself")
+    @SuppressWarnings("deprecation") // the released name must keep working
     void explicitSettingsWin() {
         RaftConfig config = RaftConfig.builder()
                 .memoryBudget(40 * MIB)
@@ -120,8 +121,8 @@ class MemoryBudgetTest {
         assertThat(config.maxPendingBytes()).isEqualTo(91 * MIB);
         assertThat(config.maxInflightBytes()).isEqualTo(92 * MIB);
         assertThat(config.logCacheBytes()).isEqualTo(93 * MIB);
-        assertThat(config.snapshots().chunkBytes()).isEqualTo(5001);
         assertThat(config.snapshots().pieceBytes()).isEqualTo(5001);
+        assertThat(config.snapshots().chunkBytes()).isEqualTo(5001);
     }
 
     @Test
@@ -167,7 +168,7 @@ class MemoryBudgetTest {
                 .isThrownBy(() -> RaftConfig.builder()
                         .maxCommandBytes(1)
                         .memoryBudget(10 * MIB)
-                        .snapshots(SnapshotConfig.builder().pieceBytes(2 << 20).build())
+                        .snapshots(SnapshotConfig.builder().chunkBytes(2 << 20).build())
                         .build())
                 .withMessageContaining("memoryBudget is 10485760 but must be at least ");
     }

@@ -204,6 +204,7 @@ class RaftConfigTest {
 
     @Test
     @DisplayName("are what was set")
+    @SuppressWarnings("deprecation") // the released name must keep working
     void areWhatWasSet() {
         RaftConfig config = RaftConfig.builder()
                 .electionTimeout(millis(300))
@@ -279,7 +280,7 @@ class RaftConfigTest {
                 .everyEntries(-1)
                 .everyBytes(-2)
                 .trailingEntries(-3)
-                .pieceBytes(4 * MIB + 1)
+                .chunkBytes(4 * MIB + 1)
                 .bytesPerSecond(-4);
 
         assertThatIllegalArgumentException().isThrownBy(builder::build).withMessage("""

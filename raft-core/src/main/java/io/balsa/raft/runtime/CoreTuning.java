@@ -45,7 +45,7 @@ final class CoreTuning {
                 config.silenceThreshold().toNanos(),
                 config.catchUpTimeout().toNanos(),
                 snapshots.trailingEntries(),
-                snapshots.pieceBytes(),
+                snapshots.chunkBytes(),
                 snapshots.bytesPerSecond(),
                 hosted);
     }

@@ -294,7 +294,7 @@ class AddressesTest {
     void membershipGrows() {
         transport.maxFrameBytes = (1 << 20) + 2048;
         RaftConfig config = RaftConfig.builder()
-                .snapshots(SnapshotConfig.builder().pieceBytes(1 << 20).build())
+                .snapshots(SnapshotConfig.builder().chunkBytes(1 << 20).build())
                 .build();
 
         try (RaftNode node = builder("a", "b").config(config).build()) {

@@ -37,7 +37,7 @@ class ChangingClusterTest {
             .snapshots(SnapshotConfig.builder()
                     .everyEntries(100)
                     .trailingEntries(5)
-                    .pieceBytes(1024)
+                    .chunkBytes(1024)
                     .compress(true)
                     .build())
             .build();

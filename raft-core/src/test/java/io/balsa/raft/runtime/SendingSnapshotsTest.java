@@ -32,7 +32,7 @@ class SendingSnapshotsTest {
                     .everyEntries(0)
                     .everyBytes(0)
                     .trailingEntries(0)
-                    .pieceBytes(1024)
+                    .chunkBytes(1024)
                     .bytesPerSecond(0)
                     .build())
             .build();

@@ -55,7 +55,7 @@ public final class TransportChecks {
                 problems,
                 "chunkBytes (pieceBytes), with the membership,",
                 Lane.BULK,
-                config.snapshots().pieceBytes() + membershipBytes);
+                config.snapshots().chunkBytes() + membershipBytes);
         checkFits(problems, "divergenceInterval", Lane.BULK, 2L * config.divergenceInterval() * Long.BYTES);
         return problems;
     }

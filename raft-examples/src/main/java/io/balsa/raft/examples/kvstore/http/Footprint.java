@@ -38,8 +38,8 @@ public record Footprint(long shareBytes) {
 
     /** Limits the parts in which snapshots travel. */
     public SnapshotConfig.Builder limit(SnapshotConfig.Builder config) {
-        return config.pieceBytes(
-                (int) Math.min(shareBytes / 2, SnapshotConfig.defaults().pieceBytes()));
+        return config.chunkBytes(
+                (int) Math.min(shareBytes / 2, SnapshotConfig.defaults().chunkBytes()));
     }
 
     /** Limits what waits for a peer. */

@@ -34,8 +34,8 @@ class FootprintTest {
         assertThat(config.maxInflightBytes()).isLessThanOrEqualTo(defaults.maxInflightBytes());
         assertThat(config.maxInboxBytes()).isLessThanOrEqualTo(defaults.maxInboxBytes());
         assertThat(config.logCacheBytes()).isLessThanOrEqualTo(defaults.logCacheBytes());
-        assertThat(snapshots.pieceBytes())
-                .isLessThanOrEqualTo(SnapshotConfig.defaults().pieceBytes());
+        assertThat(snapshots.chunkBytes())
+                .isLessThanOrEqualTo(SnapshotConfig.defaults().chunkBytes());
         assertThatCode(() -> footprint
                         .limit(HttpTransport.builder())
                         .listen("127.0.0.1:0")
