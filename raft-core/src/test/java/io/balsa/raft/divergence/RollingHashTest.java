@@ -45,8 +45,7 @@ class RollingHashTest {
     }
 
     @Test
-    @DisplayName(
-            "depends on the previous hash, index, kind, payload, result and the boundary between the last two")
+    @DisplayName("depends on the previous hash, index, kind, payload, result and the boundary between the last two")
     void dependsOnEverything() {
         Set<Long> hashes = new TreeSet<>();
         hashes.add(RollingHash.next(RollingHash.START, 1, 0, buffer("ab"), bytes("c")));

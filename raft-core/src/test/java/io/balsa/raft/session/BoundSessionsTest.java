@@ -1,7 +1,7 @@
 package io.balsa.raft.session;
 
-import static io.balsa.raft.session.TableDriver.refused;
 import static io.balsa.raft.session.TableDriver.describe;
+import static io.balsa.raft.session.TableDriver.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
