@@ -39,7 +39,7 @@ final class SeedRuns<M extends StateMachine> {
     private List<SeedRun> oneByOne() {
         List<SeedRun> runs = new ArrayList<>();
         for (int i = 0; i < simulation.seeds(); i++) {
-            runs.add(runAndTell(simulation.firstSeed() + i));
+            runs.add(runAndTrace(simulation.firstSeed() + i));
         }
         return runs;
     }
@@ -55,7 +55,7 @@ final class SeedRuns<M extends StateMachine> {
             List<Future<SeedRun>> futures = new ArrayList<>();
             for (int i = 0; i < simulation.seeds(); i++) {
                 long seed = simulation.firstSeed() + i;
-                futures.add(pool.submit(() -> runAndTell(seed)));
+                futures.add(pool.submit(() -> runAndTrace(seed)));
             }
             List<SeedRun> runs = new ArrayList<>();
             for (Future<SeedRun> future : futures) {
@@ -78,7 +78,7 @@ final class SeedRuns<M extends StateMachine> {
         }
     }
 
-    private SeedRun runAndTell(long seed) {
+    private SeedRun runAndTrace(long seed) {
         SeedRun run = run(seed, Optional.empty());
         synchronized (this) {
             done++;
@@ -89,22 +89,22 @@ final class SeedRuns<M extends StateMachine> {
     }
 
     /** The trace of one seed. */
-    String story(long seed) {
-        TextStory story = new TextStory();
+    String trace(long seed) {
+        TextTrace trace = new TextTrace();
         Plan plan = simulation.plan(seed);
-        story.tellNow("seed " + seed, plan.toString());
-        SeedRun run = run(seed, Optional.of(story));
-        story.tellNow("seed " + seed, run.totals().toString());
-        story.tellNow(
+        trace.logNow("seed " + seed, plan.toString());
+        SeedRun run = run(seed, Optional.of(trace));
+        trace.logNow("seed " + seed, run.totals().toString());
+        trace.logNow(
                 "seed " + seed, run.failure().map(SimulationFailure::toString).orElse("nothing was found"));
-        return story.text();
+        return trace.text();
     }
 
-    private SeedRun run(long seed, Optional<TextStory> story) {
+    private SeedRun run(long seed, Optional<TextTrace> trace) {
         Plan plan = simulation.plan(seed);
         CommandWorkload<M> workload = new CommandWorkload<>(
-                simulation.application(), plan.config().maxCommandBytes(), story.map(text -> text::tellNow));
-        ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, story.map(text -> text));
+                simulation.application(), plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
+        ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
         try {
             ClusterRun.Result result = run.run();
             Optional<UserFault> ofClosing = workload.closeMachines();
@@ -126,7 +126,7 @@ final class SeedRuns<M extends StateMachine> {
                 result.events(),
                 result.committed(),
                 result.coverage().of(Counter.ELECTIONS_WON),
-                result.strikes(),
+                result.scheduledFaults(),
                 result.crashes(),
                 answers.of(Answers.Kind.ACKNOWLEDGED),
                 answers.of(Answers.Kind.UNKNOWN),

@@ -122,7 +122,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** The part of an operation that completes while the power fails. */
-    interface LastBreath {
+    interface PartialOperation {
         void breathe(double part) throws IOException;
     }
 
@@ -140,7 +140,7 @@ public final class SimulatedDisk implements Disk {
     private final Set<String> directories = new TreeSet<>(); // each ends in a slash
     private Map<String, SimulatedFile> names = new TreeMap<>();
     private final Map<String, SimulatedFile> durableNames = new TreeMap<>();
-    private long life; // the incarnation; handles of earlier ones are invalid
+    private long incarnation; // the incarnation; handles of earlier ones are invalid
     private boolean powerIsOff;
     private long changes;
     private long capacity = Long.MAX_VALUE;
@@ -207,7 +207,7 @@ public final class SimulatedDisk implements Disk {
 
     /** Simulates a process or machine crash. The mode and the random source decide what survives. */
     public void crash(Crash mode, Draws draws) {
-        life++;
+        incarnation++;
         lockOwners.clear();
         openFiles.clear();
         powerIsOff = false;
@@ -273,8 +273,8 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** The current incarnation. A crash ends it and invalidates its handles. */
-    long life() {
-        return life;
+    long incarnation() {
+        return incarnation;
     }
 
     void requirePower() {
@@ -293,7 +293,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** Consults the fault injector, and runs {@code last} if it cuts the power. */
-    void before(Operation operation, String file, LastBreath last) throws IOException {
+    void before(Operation operation, String file, PartialOperation last) throws IOException {
         requirePower();
         try {
             faults.before(operation, file);
@@ -327,7 +327,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** The size up to which the capacity lets a file grow, at most {@code size}. */
-    long roomFor(SimulatedFile file, long size) {
+    long allowedSize(SimulatedFile file, long size) {
         if (capacity == Long.MAX_VALUE || size <= file.size()) {
             return size;
         }

@@ -19,12 +19,12 @@ final class SimulatedHandle implements DiskFile {
         this.disk = disk;
         this.name = name;
         this.file = file;
-        this.bornIn = disk.life();
+        this.bornIn = disk.incarnation();
     }
 
     private void requireLife() throws IOException {
         disk.requirePower();
-        if (bornIn != disk.life()) {
+        if (bornIn != disk.incarnation()) {
             throw new IOException("the process that opened " + name + " is gone");
         }
         if (closed) {
@@ -70,7 +70,7 @@ final class SimulatedHandle implements DiskFile {
             return 0;
         }
         requireSupported(position + length);
-        int fitting = (int) Math.min(length, disk.roomFor(file, position + length) - position);
+        int fitting = (int) Math.min(length, disk.allowedSize(file, position + length) - position);
         if (fitting <= 0) {
             throw SimulatedDisk.noSpace();
         }
@@ -88,7 +88,7 @@ final class SimulatedHandle implements DiskFile {
     }
 
     private void grow(long size) throws IOException {
-        long fitting = disk.roomFor(file, size);
+        long fitting = disk.allowedSize(file, size);
         requireSupported(fitting);
         if (fitting > file.size()) {
             disk.grow(file, (int) fitting);
@@ -130,7 +130,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void close() {
-        if (!closed && bornIn == disk.life()) {
+        if (!closed && bornIn == disk.incarnation()) {
             disk.closed(file);
         }
         closed = true;

@@ -4,7 +4,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Application;
-import io.balsa.raft.testkit.workload.Words;
+import io.balsa.raft.testkit.workload.ByteFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -84,7 +84,7 @@ public final class Simulation<M extends StateMachine> {
     public static <M extends StateMachine> Simulation<M> of(Supplier<M> machines) {
         Objects.requireNonNull(machines, "machines");
         return new Simulation<>(
-                new Application<>(machines, Simulation::anyBytes, Optional.empty(), Words::of, Optional.empty()));
+                new Application<>(machines, Simulation::anyBytes, Optional.empty(), ByteFormat::of, Optional.empty()));
     }
 
     private static byte[] anyBytes(RandomGenerator random) {
@@ -240,7 +240,7 @@ public final class Simulation<M extends StateMachine> {
      * @param seed any seed, even outside {@link #seeds}
      */
     public String trace(long seed) {
-        return new SeedRuns<>(this).story(seed);
+        return new SeedRuns<>(this).trace(seed);
     }
 
     /**

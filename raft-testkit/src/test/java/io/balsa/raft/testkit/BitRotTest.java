@@ -7,7 +7,7 @@ import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import io.balsa.raft.testkit.SimulatedDisk.Faults;
 import io.balsa.raft.testkit.SimulatedDisk.Rot;
-import io.balsa.raft.testkit.StorageStory.Found;
+import io.balsa.raft.testkit.StorageScenario.Found;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,13 +51,13 @@ class BitRotTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Draws draws = new Draws(seed);
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
-            StorageStory story = new StorageStory(disk, draws);
-            story.tell(1 + draws.nextInt(40));
-            story.close();
+            StorageScenario scenario = new StorageScenario(disk, draws);
+            scenario.run(1 + draws.nextInt(40));
+            scenario.close();
             disk.crash(Crash.LOSE_ALL, draws);
 
             Rot rot = rot(disk, draws, onlyWritten);
-            Outcome outcome = outcomeOf(seed, story, disk, rot);
+            Outcome outcome = outcomeOf(seed, scenario, disk, rot);
 
             assertThat(outcome).as("seed %d, %s", seed, rot).isNotEqualTo(Outcome.WITHOUT_LAST_BATCH);
             count(outcome, rot);
@@ -76,12 +76,12 @@ class BitRotTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Draws draws = new Draws(seed);
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
-            StorageStory story = new StorageStory(disk, draws);
-            story.tell(1 + draws.nextInt(40));
+            StorageScenario scenario = new StorageScenario(disk, draws);
+            scenario.run(1 + draws.nextInt(40));
             disk.crash(modes[draws.nextInt(modes.length)], draws);
 
             Rot rot = rot(disk, draws, onlyWritten);
-            count(outcomeOf(seed, story, disk, rot), rot);
+            count(outcomeOf(seed, scenario, disk, rot), rot);
         }
         String what = "crashed, rot " + (onlyWritten ? "in what was written" : "anywhere");
         assertThat(count(Outcome.REFUSED, what)).isGreaterThan(SEEDS / 5);
@@ -96,11 +96,11 @@ class BitRotTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Draws draws = new Draws(seed);
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
-            StorageStory story = new StorageStory(disk, draws);
-            story.tell(1 + draws.nextInt(40));
+            StorageScenario scenario = new StorageScenario(disk, draws);
+            scenario.run(1 + draws.nextInt(40));
             Rot rot = rot(disk, draws, true);
             try {
-                assertThat(story.readAll()).as("seed %d, %s", seed, rot).isEqualTo(story.log());
+                assertThat(scenario.readAll()).as("seed %d, %s", seed, rot).isEqualTo(scenario.log());
                 count(Outcome.WHOLE, rot);
             } catch (CorruptionException e) {
                 requireGoodReason(seed, rot, e);
@@ -115,18 +115,18 @@ class BitRotTest {
         return (onlyWritten ? disk.rotWritten(draws) : disk.rot(draws)).orElseThrow();
     }
 
-    private Outcome outcomeOf(int seed, StorageStory story, SimulatedDisk disk, Rot rot) {
+    private Outcome outcomeOf(int seed, StorageScenario scenario, SimulatedDisk disk, Rot rot) {
         Found found;
         try {
-            found = StorageStory.find(disk);
+            found = StorageScenario.find(disk);
         } catch (StorageException e) {
             requireGoodReason(seed, rot, e);
             return Outcome.REFUSED;
         }
-        if (story.isWhole(found)) {
+        if (scenario.isWhole(found)) {
             return Outcome.WHOLE;
         }
-        assertThat(story.permitsWithoutLastBatch(found))
+        assertThat(scenario.permitsWithoutLastBatch(found))
                 .as("seed %d, %s: a wrong or shorter store was found, %s", seed, rot, found)
                 .isTrue();
         return Outcome.WITHOUT_LAST_BATCH;

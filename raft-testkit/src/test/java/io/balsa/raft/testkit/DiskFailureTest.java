@@ -31,8 +31,8 @@ class DiskFailureTest {
         for (int operation = 0; ; operation++) {
             FailAt faults = FailAt.error().after(operation);
             SimulatedDisk disk = new SimulatedDisk("disk", faults);
-            StorageStory story = new StorageStory(disk, new Draws(SEED));
-            Throwable failure = catchThrowable(() -> story.tell(STEPS));
+            StorageScenario scenario = new StorageScenario(disk, new Draws(SEED));
+            Throwable failure = catchThrowable(() -> scenario.run(STEPS));
             if (faults.hit().isEmpty()) {
                 assertThat(failure).isNull();
                 break;
@@ -40,7 +40,7 @@ class DiskFailureTest {
             if (failure == null) { // a file's read is the only operation that is repeated
                 assertThat(faults.hitOperation()).isEqualTo("READ");
                 disk.crash(Crash.LOSE_ALL, new Draws(operation));
-                assertThat(story.isWhole(StorageStory.find(disk))).isTrue();
+                assertThat(scenario.isWhole(StorageScenario.find(disk))).isTrue();
                 continue;
             }
             String file = faults.hitFile();
@@ -53,13 +53,13 @@ class DiskFailureTest {
             failures.merge(faults.hitOperation(), 1, Integer::sum);
 
             long operations = faults.operations();
-            assertThatThrownBy(story::goOn).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(scenario::goOn).isInstanceOf(RuntimeException.class);
             assertThat(faults.operations()).as("nothing is tried again").isEqualTo(operations);
 
             disk.crash(Crash.PROCESS_ONLY, new Draws(operation));
-            assertThat(story.permits(StorageStory.find(disk))).isTrue();
+            assertThat(scenario.permits(StorageScenario.find(disk))).isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(operation));
-            assertThat(story.permits(StorageStory.find(disk)))
+            assertThat(scenario.permits(StorageScenario.find(disk)))
                     .as("what was found is durable")
                     .isTrue();
         }
@@ -72,17 +72,17 @@ class DiskFailureTest {
     void failedRead() {
         FailAt faults = FailAt.error();
         SimulatedDisk disk = new SimulatedDisk("disk", faults);
-        FileStorage storage = StorageStory.storageOn(disk);
-        StorageStory.open(storage);
-        storage.append(StorageStory.run(1, 1, new byte[10]));
+        FileStorage storage = StorageScenario.storageOn(disk);
+        StorageScenario.open(storage);
+        storage.append(StorageScenario.run(1, 1, new byte[10]));
         storage.sync();
 
         faults.after(0);
         assertThat(storage.read(1, 1, 100)).hasSize(1);
         assertThat(faults.hit()).isNotEmpty();
 
-        assertThat(StorageStory.entries(storage, 1)).hasSize(1);
-        storage.append(StorageStory.run(2, 1, new byte[10]));
+        assertThat(StorageScenario.entries(storage, 1)).hasSize(1);
+        storage.append(StorageScenario.run(2, 1, new byte[10]));
         storage.sync();
     }
 
@@ -90,14 +90,14 @@ class DiskFailureTest {
     @DisplayName("when it is opened: says so, and may be opened once the disk is well")
     void failedOpening() {
         FailAt faults = FailAt.error().after(0);
-        FileStorage storage = StorageStory.storageOn(new SimulatedDisk("disk", faults));
+        FileStorage storage = StorageScenario.storageOn(new SimulatedDisk("disk", faults));
 
-        assertThatThrownBy(() -> StorageStory.open(storage))
+        assertThatThrownBy(() -> StorageScenario.open(storage))
                 .isInstanceOf(StorageException.class)
                 .hasMessage("the store in disk cannot be opened: the directory: Input/output error");
         assertThat(storage.recovery()).isEmpty();
 
-        StorageStory.open(storage);
+        StorageScenario.open(storage);
         assertThat(storage.recovery())
                 .hasValueSatisfying(recovery -> assertThat(recovery.created()).isTrue());
     }
@@ -109,8 +109,8 @@ class DiskFailureTest {
         for (int capacity = 0; capacity < 60_000; capacity += 777) {
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
             disk.capacity(capacity);
-            StorageStory story = new StorageStory(disk, new Draws(SEED));
-            Throwable failure = catchThrowable(() -> story.tell(STEPS));
+            StorageScenario scenario = new StorageScenario(disk, new Draws(SEED));
+            Throwable failure = catchThrowable(() -> scenario.run(STEPS));
             if (failure == null) {
                 assertThat(capacity).isGreaterThan(20_000);
                 return;
@@ -121,28 +121,30 @@ class DiskFailureTest {
                     .hasMessageMatching(
                             "(no disk space for .* in disk|.* in disk (could not be written|cannot be opened)): .*: No space left on device");
             if (failure instanceof StorageFullException) {
-                story.goOn(); // detected before anything was written, so the store is unchanged
+                scenario.goOn(); // detected before anything was written, so the store is unchanged
             } else {
-                assertThatThrownBy(story::goOn).isInstanceOf(RuntimeException.class);
+                assertThatThrownBy(scenario::goOn).isInstanceOf(RuntimeException.class);
             }
 
             disk.crash(Crash.PROCESS_ONLY, new Draws(capacity));
-            boolean founded = story.log().size() > 1;
-            if (founded) {
-                assertThat(story.permits(StorageStory.find(disk)))
+            boolean bootstrapped = scenario.log().size() > 1;
+            if (bootstrapped) {
+                assertThat(scenario.permits(StorageScenario.find(disk)))
                         .as("still full")
                         .isTrue();
             }
             disk.crash(Crash.KEEP_RANDOM, new Draws(capacity));
             disk.capacity(Long.MAX_VALUE);
-            assertThat(story.permits(StorageStory.find(disk))).as("room again").isTrue();
+            assertThat(scenario.permits(StorageScenario.find(disk)))
+                    .as("room again")
+                    .isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(capacity));
-            StorageStory.Found found = StorageStory.find(disk);
+            StorageScenario.Found found = StorageScenario.find(disk);
             disk.crash(Crash.LOSE_ALL, new Draws(capacity));
-            FileStorage storage = StorageStory.storageOn(disk);
-            StorageStory.open(storage);
+            FileStorage storage = StorageScenario.storageOn(disk);
+            StorageScenario.open(storage);
             storage.writeHardState(new HardState(99, Optional.empty()));
-            storage.append(StorageStory.run(found.entries().size() + 1, 99, new byte[5000]));
+            storage.append(StorageScenario.run(found.entries().size() + 1, 99, new byte[5000]));
             storage.sync();
         }
     }
@@ -161,13 +163,13 @@ class DiskFailureTest {
                     return draws.nextInt(bytes + 1);
                 }
             });
-            StorageStory story = new StorageStory(disk, new Draws(seed));
+            StorageScenario scenario = new StorageScenario(disk, new Draws(seed));
 
-            story.tell(STEPS);
+            scenario.run(STEPS);
 
-            assertThat(story.readAll()).isEqualTo(story.log());
+            assertThat(scenario.readAll()).isEqualTo(scenario.log());
             disk.crash(Crash.LOSE_ALL, draws);
-            assertThat(story.isWhole(StorageStory.find(disk)))
+            assertThat(scenario.isWhole(StorageScenario.find(disk)))
                     .as("seed %d", seed)
                     .isTrue();
         }
@@ -182,9 +184,9 @@ class DiskFailureTest {
                 throw new IOException("Input/output error");
             }
         });
-        FileStorage storage = StorageStory.storageOn(disk);
-        StorageStory.open(storage);
-        storage.append(StorageStory.run(1, 1, new byte[10]));
+        FileStorage storage = StorageScenario.storageOn(disk);
+        StorageScenario.open(storage);
+        storage.append(StorageScenario.run(1, 1, new byte[10]));
 
         assertThatThrownBy(storage::sync)
                 .isInstanceOf(StorageException.class)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import io.balsa.raft.testkit.SimulatedDisk.PowerCut;
-import io.balsa.raft.testkit.StorageStory.Found;
+import io.balsa.raft.testkit.StorageScenario.Found;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
@@ -50,14 +50,14 @@ class DiskPowerCutTest {
     private static boolean cutAt(int seed, double part, int operation, Crash mode) {
         FailAt power = FailAt.powerCut(part).after(operation);
         SimulatedDisk disk = new SimulatedDisk("disk", power);
-        StorageStory story = new StorageStory(disk, new Draws(seed));
-        boolean cut = isCut(() -> story.tell(STEPS));
+        StorageScenario scenario = new StorageScenario(disk, new Draws(seed));
+        boolean cut = isCut(() -> scenario.run(STEPS));
         String what = mode + ", seed " + seed + ", operation " + operation + " (" + power.hit() + "), part " + part;
         Draws draws = new Draws(31L * operation + seed);
         disk.crash(mode, draws);
         Crash next = mode;
         power.after(draws.nextInt(40));
-        while (isCut(() -> StorageStory.find(disk))) {
+        while (isCut(() -> StorageScenario.find(disk))) {
             recoveries++;
             next = MODES.get(draws.nextInt(MODES.size()));
             disk.crash(next, draws);
@@ -65,20 +65,20 @@ class DiskPowerCutTest {
         }
         power.after(Long.MAX_VALUE);
         disk.crash(Crash.PROCESS_ONLY, draws);
-        Found found = StorageStory.find(disk);
+        Found found = StorageScenario.find(disk);
         recoveries += 2;
-        assertThat(story.permits(found)).as("%s, then %s", what, next).isTrue();
+        assertThat(scenario.permits(found)).as("%s, then %s", what, next).isTrue();
 
         disk.crash(Crash.LOSE_ALL, draws);
-        Found again = StorageStory.find(disk);
+        Found again = StorageScenario.find(disk);
         recoveries++;
         assertThat(again).as("%s, found once more", what).isEqualTo(found);
         return cut;
     }
 
-    private static boolean isCut(Runnable story) {
+    private static boolean isCut(Runnable scenario) {
         try {
-            story.run();
+            scenario.run();
             return false;
         } catch (PowerCut e) {
             return true;
@@ -89,10 +89,10 @@ class DiskPowerCutTest {
     @DisplayName("but one that only pretends to sync is found out")
     void noticesALyingDisk() {
         SimulatedDisk disk = SimulatedDisk.lying("disk", SimulatedDisk.Faults.NONE);
-        StorageStory story = new StorageStory(disk, new Draws(1));
-        story.tell(STEPS);
+        StorageScenario scenario = new StorageScenario(disk, new Draws(1));
+        scenario.run(STEPS);
         disk.crash(Crash.LOSE_ALL, new Draws(1));
 
-        assertThat(story.permits(StorageStory.find(disk))).isFalse();
+        assertThat(scenario.permits(StorageScenario.find(disk))).isFalse();
     }
 }

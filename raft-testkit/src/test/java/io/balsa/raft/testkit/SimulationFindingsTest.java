@@ -145,14 +145,14 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("answers null")
     void answersNull() {
-        SimulationFailure failure = found(Simulation.of(Speechless::new).seeds(1, 1));
+        SimulationFailure failure = found(Simulation.of(NullResult::new).seeds(1, 1));
 
         assertThat(failure.kind()).isEqualTo(Kind.EXCEPTION);
         assertThat(failure.message()).startsWith("the state machine returned null at index ");
     }
 
     /** Returns null. */
-    private static final class Speechless implements StateMachine {
+    private static final class NullResult implements StateMachine {
 
         @Override
         @SuppressWarnings("NullAway") // that is the fault
@@ -162,12 +162,12 @@ class SimulationFindingsTest {
     }
 
     /** Returns the right results, but its state differs between replicas from the third command on. */
-    private static final class Secretive implements StateMachine {
+    private static final class HiddenState implements StateMachine {
 
         private final int instance;
         private int commands;
 
-        Secretive(int instance) {
+        HiddenState(int instance) {
             this.instance = instance;
         }
 
@@ -186,12 +186,12 @@ class SimulationFindingsTest {
     @DisplayName("answers alike and holds something else, at the first command after which it does")
     void differentState() {
         AtomicInteger instances = new AtomicInteger();
-        Simulation<Secretive> simulation = Simulation.of(() -> new Secretive(instances.incrementAndGet()))
+        Simulation<HiddenState> simulation = Simulation.of(() -> new HiddenState(instances.incrementAndGet()))
                 .servers(3)
                 .seeds(1, 1);
 
         simulation.run().assertPassed();
-        SimulationFailure failure = found(simulation.state(Secretive::state));
+        SimulationFailure failure = found(simulation.state(HiddenState::state));
 
         assertThat(failure.kind()).isEqualTo(Kind.STATE);
         assertThat(failure.index()).hasValue(indexOfCommand(3));
@@ -202,8 +202,8 @@ class SimulationFindingsTest {
     void differentQuery() {
         AtomicInteger instances = new AtomicInteger();
 
-        SimulationFailure failure = found(Simulation.of(() -> new Secretive(instances.incrementAndGet()))
-                .queries(random -> Secretive::state)
+        SimulationFailure failure = found(Simulation.of(() -> new HiddenState(instances.incrementAndGet()))
+                .queries(random -> HiddenState::state)
                 .seeds(1, 1));
 
         assertThat(failure.kind()).isEqualTo(Kind.READ);

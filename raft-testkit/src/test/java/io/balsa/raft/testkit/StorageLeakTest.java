@@ -46,11 +46,11 @@ class StorageLeakTest {
 
     private static void use(Disk disk, long term) {
         try (FileStorage storage = FileStorage.builder(disk).segmentBytes(4096).build()) {
-            long index = StorageStory.open(storage).last().index();
+            long index = StorageScenario.open(storage).last().index();
             storage.writeHardState(new HardState(term, Optional.empty()));
             assertThat(storage.hasRoom()).isTrue();
             for (int i = 0; i < 3; i++) {
-                storage.append(StorageStory.run(++index, term, new byte[3000]));
+                storage.append(StorageScenario.run(++index, term, new byte[3000]));
                 storage.sync();
                 assertThat(storage.read(index, index, 1)).hasSize(1);
                 storage.scrub();

@@ -33,7 +33,7 @@ public final class RemoteClients implements HostClient.Factory {
         TestkitMain.launch(new HostStack("scripts/simulate", RemoteClients::runOf), args);
     }
 
-    static HostRun runOf(long seed, Optional<Story> trace) {
+    static HostRun runOf(long seed, Optional<Trace> trace) {
         return new HostRun(seed, trace, RemoteClients::new);
     }
 

@@ -26,10 +26,10 @@ final class Findings {
                 failure.simulatedNanos() / 1e9,
                 failure.violation().getMessage(),
                 failure.plan(),
-                Surroundings.line(),
-                Surroundings.COMMAND,
+                VersionInfo.line(),
+                VersionInfo.COMMAND,
                 failure.seed(),
-                Surroundings.COMMAND,
+                VersionInfo.COMMAND,
                 failure.seed());
     }
 
@@ -54,7 +54,7 @@ final class Findings {
                 result.hash(),
                 result.events(),
                 result.simulatedNanos() / 1e9,
-                result.strikes(),
+                result.scheduledFaults(),
                 result.crashes(),
                 result.answers().all(),
                 result.violation().map(Throwable::getMessage).orElse("passed"),

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.cli;
 
 import io.balsa.raft.testkit.world.HostRun;
-import io.balsa.raft.testkit.world.Story;
+import io.balsa.raft.testkit.world.Trace;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
  * @param command starts this program with this stack
  * @param runs makes the run of a seed, optionally with a trace
  */
-public record HostStack(String command, BiFunction<Long, Optional<Story>, HostRun> runs) {
+public record HostStack(String command, BiFunction<Long, Optional<Trace>, HostRun> runs) {
 
-    static final HostStack EMBEDDED = new HostStack(Surroundings.COMMAND, HostRun::new);
+    static final HostStack EMBEDDED = new HostStack(VersionInfo.COMMAND, HostRun::new);
 }

@@ -7,7 +7,7 @@ import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.sweep.Verdict;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
-import io.balsa.raft.testkit.world.Story;
+import io.balsa.raft.testkit.world.Trace;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -77,16 +77,16 @@ final class ReplayCommand implements Callable<Integer> {
         Plan plan = scenario.map(Scenario::plan).orElseGet(() -> Plan.of(what.seed.orElse(0L)));
         PrintWriter out = spec.commandLine().getOut();
         SequenceDiagram diagram = new SequenceDiagram(plan.size(), last);
-        Story story = mermaid ? diagram : new TextStory(out, messages);
+        Trace trace = mermaid ? diagram : new TextTrace(out, messages);
         ClusterRun.Result result = new ClusterRun(
                         plan,
                         scenario.map(Scenario::decisions).orElseGet(() -> new SeededDecisions(plan)),
                         new RegisterWorkload(plan),
-                        Optional.of(story))
+                        Optional.of(trace))
                 .run();
         if (mermaid) {
             result.violation()
-                    .ifPresent(found -> diagram.tell(result.simulatedNanos(), "violation", found.getMessage() + ""));
+                    .ifPresent(found -> diagram.log(result.simulatedNanos(), "violation", found.getMessage() + ""));
             out.print(diagram);
         } else {
             out.println("options: " + plan);
@@ -103,7 +103,7 @@ final class ReplayCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         ClusterRun.Result result = program.hostStack
                 .runs()
-                .apply(what.seed.get(), Optional.of(new TextStory(out, messages)))
+                .apply(what.seed.get(), Optional.of(new TextTrace(out, messages)))
                 .run();
         out.println("settings: " + result.plan().config());
 

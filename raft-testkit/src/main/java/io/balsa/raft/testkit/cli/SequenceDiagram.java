@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.cli;
 
 import io.balsa.raft.message.Message;
-import io.balsa.raft.testkit.world.Story;
+import io.balsa.raft.testkit.world.Trace;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 
 /** Renders the end of a run as a Mermaid sequence diagram. */
-final class SequenceDiagram implements Story {
+final class SequenceDiagram implements Trace {
 
     private final Deque<String> last = new ArrayDeque<>();
     private final int servers;
@@ -24,14 +24,14 @@ final class SequenceDiagram implements Story {
     }
 
     @Override
-    public void tell(long nanos, String who, String what) {
+    public void log(long nanos, String who, String what) {
         String server = who.startsWith("server ") ? "S" + who.substring("server ".length()) : "";
         String over = server.isEmpty() ? "S1" + (servers > 1 ? ",S" + servers : "") : server;
         add("Note over " + over + ": " + time(nanos) + " " + clean(server.isEmpty() ? who + ": " + what : what));
     }
 
     @Override
-    public void tell(long nanos, Passage passage, Message message) {
+    public void log(long nanos, MessageEvent passage, Message message) {
         String arrow = switch (passage) {
             case DELIVERED -> "->>";
             case LOST, STOPPED -> "-x";

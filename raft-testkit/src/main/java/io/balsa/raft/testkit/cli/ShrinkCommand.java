@@ -69,16 +69,16 @@ final class ShrinkCommand implements Callable<Integer> {
         Path path = file.orElse(Path.of("seed-" + seed + ".scenario"));
         write(path, ScenarioText.write(shrunk.scenario(), comment(shrunk)));
         out.println(comment(shrunk));
-        out.println("written to " + path + "; to read its trace: " + Surroundings.COMMAND + " replay " + path);
+        out.println("written to " + path + "; to read its trace: " + VersionInfo.COMMAND + " replay " + path);
         out.flush();
         return Verdict.VIOLATION.exitCode();
     }
 
     private String comment(Shrinker.Shrunk shrunk) {
-        return "From seed " + seed + ", " + Surroundings.line() + ".\n"
+        return "From seed " + seed + ", " + VersionInfo.line() + ".\n"
                 + shrunk.result().violation().map(Throwable::getMessage).orElse("") + "\n"
-                + shrunk.scenario().strikes().size() + " faults, "
-                + shrunk.scenario().errands().size() + " admin requests, "
+                + shrunk.scenario().scheduledFaults().size() + " faults, "
+                + shrunk.scenario().adminActions().size() + " admin requests, "
                 + shrunk.scenario().steps().size() + " client steps and "
                 + shrunk.scenario().fates().size() + " message fates are left after " + shrunk.runs() + " runs"
                 + (shrunk.complete() ? "." : "; stopped at the limit.");

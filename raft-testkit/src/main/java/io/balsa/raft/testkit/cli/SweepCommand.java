@@ -73,7 +73,7 @@ final class SweepCommand implements Callable<Integer> {
         out.printf(
                 "%d seeds from %d on, on %d threads (sweep --from %d --count %d%s)%n",
                 count, first, threads, first, count, hosts ? " --hosts" : "");
-        out.println(Surroundings.line());
+        out.println(VersionInfo.line());
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
         Sweep.Listener listener = listener(out, progress);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
         name = "raft-testkit",
         description = "Simulates Raft clusters, injects faults, and checks the invariants in docs/correctness.md.",
         mixinStandardHelpOptions = true,
-        versionProvider = Surroundings.class,
+        versionProvider = VersionInfo.class,
         scope = ScopeType.INHERIT,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",

@@ -21,67 +21,67 @@ final class Crashes {
     private Crashes() {}
 
     /** Crashes between any two steps, and within steps if the storage under test supports that. */
-    static void everywhere(StorageUnderTest storage, Supplier<Plot> plots) throws Exception {
+    static void everywhere(StorageUnderTest storage, Supplier<CrashScenario> scenarios) throws Exception {
         int[] steps = {0};
         for (int after = 0; after <= steps[0]; after++) {
             for (int seed = 0; seed < SEEDS; seed++) {
                 int count = after;
                 int way = seed;
-                Bench.use(storage, bench -> steps[0] = crashAfter(bench, plots.get(), count, way));
+                StorageFixture.use(storage, fixture -> steps[0] = crashAfter(fixture, scenarios.get(), count, way));
             }
         }
         if (storage.abilities().contains(Ability.CRASH_AT_OPERATION)) {
-            withinSteps(storage, plots);
+            withinSteps(storage, scenarios);
         }
     }
 
-    private static int crashAfter(Bench bench, Plot plot, int count, int seed) {
-        plot.prepare(bench);
-        List<Runnable> steps = plot.steps(bench);
+    private static int crashAfter(StorageFixture fixture, CrashScenario scenario, int count, int seed) {
+        scenario.prepare(fixture);
+        List<Runnable> steps = scenario.steps(fixture);
         steps.subList(0, count).forEach(Runnable::run);
-        bench.crash(seed);
-        judge(bench, plot, "After " + count + " of " + steps.size() + " steps, and a crash with seed " + seed);
+        fixture.crash(seed);
+        judge(fixture, scenario, "After " + count + " of " + steps.size() + " steps, and a crash with seed " + seed);
         return steps.size();
     }
 
-    private static void withinSteps(StorageUnderTest storage, Supplier<Plot> plots) throws Exception {
+    private static void withinSteps(StorageUnderTest storage, Supplier<CrashScenario> scenarios) throws Exception {
         boolean[] hit = {true};
         for (int operation = 0; hit[0] && operation < MAX_OPERATIONS; operation++) {
             for (int seed = 0; hit[0] && seed < SEEDS; seed++) {
                 int at = operation;
                 int way = seed;
-                Bench.use(storage, bench -> hit[0] = crashAt(bench, plots.get(), at, way));
+                StorageFixture.use(storage, fixture -> hit[0] = crashAt(fixture, scenarios.get(), at, way));
             }
         }
         Expect.that(!hit[0], "A few steps take more than " + MAX_OPERATIONS + " operations.");
     }
 
-    private static boolean crashAt(Bench bench, Plot plot, int operation, int seed) {
-        boolean hit = runUntilCut(bench, plot, operation);
-        bench.crash(seed);
-        judge(bench, plot, "When the power goes off at operation " + operation + ", seed " + seed);
+    private static boolean crashAt(StorageFixture fixture, CrashScenario scenario, int operation, int seed) {
+        boolean hit = runUntilCut(fixture, scenario, operation);
+        fixture.crash(seed);
+        judge(fixture, scenario, "When the power goes off at operation " + operation + ", seed " + seed);
         return hit;
     }
 
     /** Returns whether the power was cut. If so, it is still off. */
-    static boolean runUntilCut(Bench bench, Plot plot, int operation) {
-        plot.prepare(bench);
-        List<Runnable> steps = plot.steps(bench);
-        bench.store().crashAt(operation);
+    static boolean runUntilCut(StorageFixture fixture, CrashScenario scenario, int operation) {
+        scenario.prepare(fixture);
+        List<Runnable> steps = scenario.steps(fixture);
+        fixture.store().crashAt(operation);
         try {
             steps.forEach(Runnable::run);
         } catch (RuntimeException | Error e) {
-            if (!bench.store().isHit()) {
+            if (!fixture.store().isHit()) {
                 throw e;
             }
         }
-        return bench.store().isHit();
+        return fixture.store().isHit();
     }
 
-    static void judge(Bench bench, Plot plot, String when) {
+    static void judge(StorageFixture fixture, CrashScenario scenario, String when) {
         try {
-            StoredState found = bench.open();
-            plot.judge(bench, found);
+            StoredState found = fixture.open();
+            scenario.judge(fixture, found);
         } catch (Evidence e) {
             throw new Evidence(when + ": " + e.getMessage());
         } catch (RuntimeException e) {

@@ -18,22 +18,22 @@ final class Ledger {
     private int syncedHardState;
 
     /** Records the hard state before writing it, because it may survive a crash during the write. */
-    void write(Bench bench, HardState next) {
+    void write(StorageFixture fixture, HardState next) {
         hardStates.add(next);
-        bench.storage().writeHardState(next);
+        fixture.storage().writeHardState(next);
     }
 
     /** Records the run before appending it. */
-    void append(Bench bench, EntryRun run) {
+    void append(StorageFixture fixture, EntryRun run) {
         List<LogEntry> log = new ArrayList<>(log().subList(0, (int) run.firstIndex() - 1));
         log.addAll(run.entries());
         logs.add(log);
-        bench.storage().append(run);
+        fixture.storage().append(run);
     }
 
     /** Records the sync only after it has returned. */
-    void sync(Bench bench) {
-        bench.storage().sync();
+    void sync(StorageFixture fixture) {
+        fixture.storage().sync();
         syncedLog = logs.size() - 1;
         syncedHardState = hardStates.size() - 1;
     }

@@ -58,7 +58,7 @@ public final class OnSimulatedDisk implements StorageUnderTest {
     private final class SimulatedStore implements Store, SimulatedDisk.Faults {
 
         private final SimulatedDisk disk = new SimulatedDisk("disk", this);
-        private PretendingDisk seen = new PretendingDisk(disk);
+        private FailedSyncDisk seen = new FailedSyncDisk(disk);
         private long armedAt;
         private long operationsLeft = Long.MAX_VALUE;
         private boolean isCut; // whether the fault is a power cut rather than an I/O error
@@ -74,7 +74,7 @@ public final class OnSimulatedDisk implements StorageUnderTest {
             arm(Long.MAX_VALUE, false);
             Crash mode = CRASHES.get((int) Math.floorMod(seed, (long) CRASHES.size()));
             disk.crash(mode, new Draws(seed));
-            seen = new PretendingDisk(disk);
+            seen = new FailedSyncDisk(disk);
         }
 
         @Override

@@ -19,19 +19,19 @@ import java.util.stream.Stream;
 public final class StorageConformance {
 
     private static final List<StoragePromise> PROMISES = Stream.of(
-                    OpeningPromises.ALL,
-                    HardStatePromises.ALL,
-                    LogPromises.ALL,
-                    DroppingPromises.ALL,
-                    ReadingPromises.ALL,
-                    SnapshotPromises.ALL,
-                    TransferPromises.ALL,
-                    InstallingPromises.ALL,
-                    CompactionPromises.ALL,
-                    CrashPromises.ALL,
-                    SnapshotCrashPromises.ALL,
-                    FailurePromises.ALL,
-                    RoomPromises.ALL)
+                    OpenChecks.ALL,
+                    HardStateChecks.ALL,
+                    LogChecks.ALL,
+                    TruncationChecks.ALL,
+                    ReadChecks.ALL,
+                    SnapshotChecks.ALL,
+                    TransferChecks.ALL,
+                    InstallChecks.ALL,
+                    CompactionChecks.ALL,
+                    CrashChecks.ALL,
+                    SnapshotCrashChecks.ALL,
+                    FailureChecks.ALL,
+                    DiskSpaceChecks.ALL)
             .flatMap(List::stream)
             .toList();
 

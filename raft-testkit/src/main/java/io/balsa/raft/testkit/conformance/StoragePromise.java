@@ -20,8 +20,8 @@ public final class StoragePromise {
 
     /** A check that runs on one new, open store. */
     @FunctionalInterface
-    interface CheckOfOne {
-        void on(Bench bench) throws Exception;
+    interface SingleStoreCheck {
+        void on(StorageFixture fixture) throws Exception;
     }
 
     private StoragePromise(String name, String sentence, Set<Ability> needs, Check check) {
@@ -31,8 +31,8 @@ public final class StoragePromise {
         this.check = check;
     }
 
-    static StoragePromise of(String name, String sentence, CheckOfOne check, Ability... needs) {
-        return ofMany(name, sentence, storage -> Bench.use(storage, check), needs);
+    static StoragePromise of(String name, String sentence, SingleStoreCheck check, Ability... needs) {
+        return ofMany(name, sentence, storage -> StorageFixture.use(storage, check), needs);
     }
 
     /** Creates a rule whose check needs more than one store. */

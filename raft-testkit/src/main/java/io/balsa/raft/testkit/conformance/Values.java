@@ -83,6 +83,10 @@ final class Values {
         CRC32C crc = new CRC32C();
         crc.update(bytes(contents));
         return new SnapshotInfo(
-                last, membershipIndex(last), Bench.LATER, bytes(contents).remaining(), (int) crc.getValue());
+                last,
+                membershipIndex(last),
+                StorageFixture.LATER,
+                bytes(contents).remaining(),
+                (int) crc.getValue());
     }
 }

@@ -38,7 +38,7 @@ public final class CoverageWatch {
     private static final int MOST_SERVERS = 1 << 10;
 
     private final Coverage coverage = new Coverage();
-    private final TermLog canon = new TermLog();
+    private final TermLog committedLog = new TermLog();
     private final long electionTimeoutNanos;
     private final List<WatchedServer> byNumber = new ArrayList<>(); // from 1
     private final Kinds kinds = new Kinds(coverage);
@@ -51,17 +51,18 @@ public final class CoverageWatch {
     private final SessionCounts sessions = new SessionCounts(coverage);
 
     /** Watches a cluster with this initial membership and at most this many servers. */
-    public CoverageWatch(Membership founding, RaftConfig config, int servers) {
+    public CoverageWatch(Membership initialMembership, RaftConfig config, int servers) {
         this.electionTimeoutNanos = config.electionTimeout().toNanos();
-        if (servers >= MOST_SERVERS || founding.members().lastKey().value() > servers) {
+        if (servers >= MOST_SERVERS || initialMembership.members().lastKey().value() > servers) {
             throw new IllegalArgumentException("servers have numbers below " + MOST_SERVERS + ", and those of "
-                    + founding + " are among " + servers);
+                    + initialMembership + " are among " + servers);
         }
         elections = new Elections(coverage, config.maxSyncDelay().toNanos());
-        memberships = new MembershipCounts(coverage, founding);
-        snapshots = new SnapshotCounts(coverage, canon, config.snapshots().trailingEntries());
+        memberships = new MembershipCounts(coverage, initialMembership);
+        snapshots =
+                new SnapshotCounts(coverage, committedLog, config.snapshots().trailingEntries());
         for (int number = 1; number <= servers; number++) {
-            byNumber.add(new WatchedServer(NodeId.of(number), founding, canon));
+            byNumber.add(new WatchedServer(NodeId.of(number), initialMembership, committedLog));
         }
         adopt();
     }
@@ -91,7 +92,7 @@ public final class CoverageWatch {
 
     /** Whether an entry of an earlier term than the present leader's is on a majority and not known to be committed. */
     public boolean isFigure8Near() {
-        long term = majorities.termAt(canon.last() + 1L);
+        long term = majorities.termAt(committedLog.last() + 1L);
         return term != 0 && term < elections.ledTerm();
     }
 
@@ -100,7 +101,7 @@ public final class CoverageWatch {
     /** Called when a server has started, with its stored state and its whole log. */
     public void onStart(NodeId id, StoredState found, List<EntryRun> entries) {
         WatchedServer server = server(id);
-        if (server.lives++ > 0) {
+        if (server.incarnations++ > 0) {
             coverage.count(Counter.RESTARTS);
         }
         server.end();
@@ -149,7 +150,7 @@ public final class CoverageWatch {
         }
         snapshots.onCrash(server);
         if (server.role == RaftRole.LEADER) {
-            elections.leftOffice(server);
+            elections.onLeadershipEnded(server);
         }
         server.end();
     }
@@ -256,8 +257,8 @@ public final class CoverageWatch {
             server.preVotes.add(ifRefused(core, request));
         } else if (message instanceof ReadRequest && late == 0) {
             onReadAsked(core);
-        } else if (message instanceof InstallSnapshot piece) {
-            snapshots.onArrived(server, core, piece);
+        } else if (message instanceof InstallSnapshot chunk) {
+            snapshots.onArrived(server, core, chunk);
         } else if (message instanceof Heartbeat && late <= 0 && message.term() != server.heartbeatTerm) {
             server.heartbeatTerm = message.term();
             if (!core.membership().contains(message.from())) {
@@ -329,10 +330,10 @@ public final class CoverageWatch {
     }
 
     private void onCommitted(WatchedServer server, Ready ready) {
-        long known = canon.last();
+        long known = committedLog.last();
         for (long index = known + 1; index <= ready.commitIndex(); index++) {
             long term = server.log.termAt(index);
-            canon.append((int) index, 1, term);
+            committedLog.append((int) index, 1, term);
             if (ready.role() == RaftRole.LEADER && term < ready.term()) {
                 coverage.count(Counter.COMMITTED_INDIRECTLY);
             }
@@ -361,8 +362,8 @@ public final class CoverageWatch {
                     && !state.votedFor().get().equals(reply.to())) {
                 elections.contested(reply.term());
             }
-        } else if (message instanceof InstallSnapshot piece) {
-            snapshots.onSent(piece, server(piece.to()));
+        } else if (message instanceof InstallSnapshot chunk) {
+            snapshots.onSent(chunk, server(chunk.to()));
         } else if (message instanceof AppendEntriesAccepted reply) {
             WatchedServer follower = server(reply.from());
             follower.acknowledgedTerm = reply.term();

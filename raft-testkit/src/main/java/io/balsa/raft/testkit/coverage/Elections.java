@@ -56,7 +56,7 @@ final class Elections {
             if (change.term() == server.term && server.isVoter() && !server.waitsForDisk(longestSyncNanos)) {
                 coverage.count(Counter.CHECK_QUORUM_STEP_DOWNS);
             }
-            leftOffice(server);
+            onLeadershipEnded(server);
         }
         if (won) {
             onWon(change.term(), all);
@@ -66,7 +66,7 @@ final class Elections {
     }
 
     /** A leader has stepped down or crashed. */
-    void leftOffice(WatchedServer leader) {
+    void onLeadershipEnded(WatchedServer leader) {
         lostInFlight |= leader.hasProposalsInFlight();
         leader.proposed = 0;
     }

@@ -22,10 +22,10 @@ final class MembershipCounts {
     private final Set<NodeId> everMembers = new HashSet<>(); // never iterated
     private long jointTerm; // the entry term of the last committed joint membership
 
-    MembershipCounts(Coverage coverage, Membership founding) {
+    MembershipCounts(Coverage coverage, Membership initialMembership) {
         this.coverage = coverage;
-        committed = new MembershipRows(founding);
-        everMembers.addAll(founding.members().keySet());
+        committed = new MembershipRows(initialMembership);
+        everMembers.addAll(initialMembership.members().keySet());
     }
 
     /** The latest membership committed on any server. */

@@ -20,35 +20,35 @@ final class SnapshotCounts {
      * The last transfer on a link: its snapshot, the leader's term, the follower's incarnation, and whether it is
      * complete.
      */
-    private record Sent(LogPosition snapshot, long term, int life, boolean all) {}
+    private record Sent(LogPosition snapshot, long term, int incarnation, boolean all) {}
 
     private final Coverage coverage;
-    private final TermLog canon;
+    private final TermLog committedLog;
     private final long trailingEntries;
     private final Map<Link, Sent> sent = new HashMap<>(); // never iterated
 
-    SnapshotCounts(Coverage coverage, TermLog canon, long trailingEntries) {
+    SnapshotCounts(Coverage coverage, TermLog committedLog, long trailingEntries) {
         this.coverage = coverage;
-        this.canon = canon;
+        this.committedLog = committedLog;
         this.trailingEntries = trailingEntries;
     }
 
     // --- in transit ---
 
     /** Called when a chunk is sent. An empty chunk only asks for the follower's progress. */
-    void onSent(InstallSnapshot piece, WatchedServer follower) {
-        long size = piece.snapshot().sizeBytes();
-        if (piece.data().size() == 0 && size > 0) {
+    void onSent(InstallSnapshot chunk, WatchedServer follower) {
+        long size = chunk.snapshot().sizeBytes();
+        if (chunk.data().size() == 0 && size > 0) {
             return;
         }
-        boolean all = piece.offset() + piece.data().size() == size;
-        Sent next = new Sent(piece.snapshot().last(), piece.term(), follower.lives, all);
-        Sent before = sent.put(new Link(piece.from(), piece.to()), next);
+        boolean all = chunk.offset() + chunk.data().size() == size;
+        Sent next = new Sent(chunk.snapshot().last(), chunk.term(), follower.incarnations, all);
+        Sent before = sent.put(new Link(chunk.from(), chunk.to()), next);
         boolean goesOn = before != null
                 && before.snapshot.equals(next.snapshot)
                 && before.term == next.term
-                && before.life == next.life;
-        if (!goesOn && piece.offset() > 0) {
+                && before.incarnation == next.incarnation;
+        if (!goesOn && chunk.offset() > 0) {
             coverage.count(Counter.SNAPSHOTS_RESUMED);
         }
         if (all && !(goesOn && before.all)) {
@@ -57,15 +57,15 @@ final class SnapshotCounts {
     }
 
     /** Called before a chunk is handled. */
-    void onArrived(WatchedServer server, RaftCore core, InstallSnapshot piece) {
-        if (piece.term() < core.currentTerm() || piece.snapshot().index() <= core.commitIndex()) {
+    void onArrived(WatchedServer server, RaftCore core, InstallSnapshot chunk) {
+        if (chunk.term() < core.currentTerm() || chunk.snapshot().index() <= core.commitIndex()) {
             coverage.count(Counter.SNAPSHOTS_STALE);
         }
-        if (piece.term() == core.currentTerm()
-                && piece.term() == server.acknowledgedTerm
-                && piece.snapshot().index() < server.acknowledgedIndex) {
+        if (chunk.term() == core.currentTerm()
+                && chunk.term() == server.acknowledgedTerm
+                && chunk.snapshot().index() < server.acknowledgedIndex) {
             coverage.count(Counter.SNAPSHOTS_BEHIND_TAIL);
-            coverage.count(Counter.SNAPSHOTS_INSIDE_TAIL, piece.snapshot().index() > core.commitIndex() ? 1 : 0);
+            coverage.count(Counter.SNAPSHOTS_INSIDE_TAIL, chunk.snapshot().index() > core.commitIndex() ? 1 : 0);
         }
     }
 
@@ -88,10 +88,10 @@ final class SnapshotCounts {
         }
         long common = Math.min(core.lastIndex(), snapshot.index());
         boolean longer = core.lastIndex() > snapshot.index();
-        boolean conflicting = common > core.commitIndex() && core.termAt(common) != canon.termAt(common);
+        boolean conflicting = common > core.commitIndex() && core.termAt(common) != committedLog.termAt(common);
         long membership = core.membershipIndex();
         boolean uncommittedMembership =
-                membership > core.commitIndex() && core.termAt(membership) != canon.termAt(membership);
+                membership > core.commitIndex() && core.termAt(membership) != committedLog.termAt(membership);
         coverage.count(Counter.SNAPSHOTS_ON_LONGER_LOG, longer ? 1 : 0);
         coverage.count(Counter.SNAPSHOTS_ON_CONFLICTING_LOG, conflicting ? 1 : 0);
         coverage.count(Counter.SNAPSHOTS_ON_MEMBERSHIP, uncommittedMembership ? 1 : 0);

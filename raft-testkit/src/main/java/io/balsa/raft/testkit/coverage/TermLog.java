@@ -10,19 +10,19 @@ import java.util.Optional;
  */
 final class TermLog {
 
-    private final Optional<TermLog> canon;
+    private final Optional<TermLog> committedLog;
     private long[] terms = new long[64];
     private int base;
     private int last;
 
     /** Creates the committed log. */
     TermLog() {
-        canon = Optional.empty();
+        committedLog = Optional.empty();
     }
 
     /** Creates a server's log, whose prefix a snapshot may replace. */
-    TermLog(TermLog canon) {
-        this.canon = Optional.of(canon);
+    TermLog(TermLog committedLog) {
+        this.committedLog = Optional.of(committedLog);
     }
 
     /** The index after which the log begins. */
@@ -39,7 +39,7 @@ final class TermLog {
         if (index < 1 || index > last) {
             return 0;
         }
-        return index <= base && canon.isPresent() ? canon.get().termAt(index) : terms[(int) index - 1];
+        return index <= base && committedLog.isPresent() ? committedLog.get().termAt(index) : terms[(int) index - 1];
     }
 
     /** Appends entries, truncating the log at their first index. */

@@ -29,7 +29,7 @@ final class WatchedServer {
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
     final Deque<Counter> preVotes = new ArrayDeque<>(); // for each unanswered pre-vote, the counter for its refusal
     int statesWritten; // since the last sync
-    int lives;
+    int incarnations;
     RaftRole role = RaftRole.FOLLOWER;
     long term;
     long candidacy; // the term of its candidacy; 0 if it is not a candidate
@@ -43,11 +43,11 @@ final class WatchedServer {
     long acknowledgedIndex; // in its last reply to the leader of that term
     SnapshotStage snapshotStage = SnapshotStage.NONE;
 
-    WatchedServer(NodeId id, Membership founding, TermLog canon) {
+    WatchedServer(NodeId id, Membership initialMembership, TermLog committedLog) {
         this.id = id;
-        log = new TermLog(canon);
-        durable = new TermLog(canon);
-        memberships = new MembershipRows(founding);
+        log = new TermLog(committedLog);
+        durable = new TermLog(committedLog);
+        memberships = new MembershipRows(initialMembership);
     }
 
     /** Whether it is a voter according to its log. */

@@ -67,8 +67,8 @@ final class CatchUpRules {
             ServerView voter = views.apply(id);
             long needed = endBeforeTerm(index);
             boolean hasAnotherStore = after.storeOf(id) != voter.store().id; // the leader does not know this yet
-            boolean hasLostUntold = voter.store().isMending() && acknowledged.getOrDefault(id, 0L) >= needed;
-            boolean isExcused = hasAnotherStore || hasLostUntold;
+            boolean hasUnreportedLoss = voter.store().isUnderRepair() && acknowledged.getOrDefault(id, 0L) >= needed;
+            boolean isExcused = hasAnotherStore || hasUnreportedLoss;
             if (!before.contains(id) || (!isExcused && voter.store().last() < needed)) {
                 throw new Violation(
                         "L6",

@@ -9,34 +9,34 @@ final class CommitRules {
     /** The membership in effect at a server before a Ready, and its log index. */
     record Before(Electorate electorate, long index) {}
 
-    private final CommittedLog canon;
-    private final Elected elected;
+    private final CommittedLog committedLog;
+    private final TermLeaders elected;
     private final FullCheck all;
 
-    CommitRules(CommittedLog canon, Elected elected, FullCheck all) {
-        this.canon = canon;
+    CommitRules(CommittedLog committedLog, TermLeaders elected, FullCheck all) {
+        this.committedLog = committedLog;
         this.elected = elected;
         this.all = all;
     }
 
     void onCommit(ServerView view, Ready ready, boolean stillLeads, Before before) {
         long last = ready.commitIndex();
-        long committed = Math.min(last, canon.size());
+        long committed = Math.min(last, committedLog.size());
         if (!view.log.hasCommitted(committed)) {
             throw new Violation("S6", view.id + " considers different entries committed up to " + committed);
         }
         long term = view.log.termAt(last);
         boolean byCounting =
-                last > canon.size() || (stillLeads && last > view.store().covered());
-        boolean ofOwnTerm = last > canon.size() ? elected.hasLed(view, term) : term == ready.term();
-        boolean ofAnotherTerm = ready.role() == RaftRole.LEADER && last > canon.size() && term != ready.term();
+                last > committedLog.size() || (stillLeads && last > view.store().covered());
+        boolean ofOwnTerm = last > committedLog.size() ? elected.hasLed(view, term) : term == ready.term();
+        boolean ofAnotherTerm = ready.role() == RaftRole.LEADER && last > committedLog.size() && term != ready.term();
         if (byCounting && (!ofOwnTerm || ofAnotherTerm)) {
             throw new Violation("S8", view.id + " committed by counting " + last + ", which is of term " + term);
         }
         view.commitIndex = last;
-        if (last > canon.size()) {
+        if (last > committedLog.size()) {
             Electorate by = requireQuorum(view, last, before);
-            canon.extend(view.log, last, term);
+            committedLog.extend(view.log, last, term);
             all.onCommitted(by, term);
         }
     }
@@ -52,7 +52,7 @@ final class CommitRules {
             return before.electorate;
         }
         require(leader, now, last);
-        if (before.electorate != now && before.index > canon.size()) {
+        if (before.electorate != now && before.index > committedLog.size()) {
             require(leader, before.electorate, before.index);
         }
         return now;

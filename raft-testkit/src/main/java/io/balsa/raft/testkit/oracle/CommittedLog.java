@@ -22,8 +22,8 @@ final class CommittedLog {
     private int startOfLastCommitTerm = 1;
 
     /** Creates an empty log for a cluster with this initial membership. */
-    CommittedLog(Membership founding) {
-        memberships = new MembershipRows(founding);
+    CommittedLog(Membership initialMembership) {
+        memberships = new MembershipRows(initialMembership);
     }
 
     /** Takes over another log up to this index, as a restore from a backup does. The next entry is a forced membership. */

@@ -28,14 +28,14 @@ final class Electability {
         Predicate<NodeId> votes =
                 id -> some.contains(id) && wouldVote(views.apply(id).store(), one.store());
         return membership.isVoter(one.id)
-                && !one.store().isMending()
+                && !one.store().isUnderRepair()
                 && isMajority(membership.voters(), votes)
                 && (!membership.isJoint() || isMajority(membership.outgoingVoters(), votes));
     }
 
     /** Section 3.6.1: "the log with the later term is more up-to-date"; of the same term, the longer one. */
     private static boolean wouldVote(StoreView voter, StoreView candidate) {
-        return !voter.isMending()
+        return !voter.isUnderRepair()
                 && (voter.lastTerm() < candidate.lastTerm()
                         || (voter.lastTerm() == candidate.lastTerm() && voter.last() <= candidate.last()));
     }

@@ -40,7 +40,7 @@ final class ElectionRules {
     private final ServerView view;
     private final NodeId self;
     private final Limits limits;
-    private final Fitness fitness;
+    private final ElectionEligibility eligibility;
     private final List<Grantable> grantable = new ArrayList<>();
     private @Nullable Membership ranked; // for which prioritiesAbove was computed
     private int prioritiesAbove;
@@ -62,17 +62,17 @@ final class ElectionRules {
         this.view = view;
         self = view.id;
         this.limits = limits;
-        fitness = new Fitness(view, limits);
+        eligibility = new ElectionEligibility(view, limits);
     }
 
     /** Called before each step, when the previous step is complete. */
     void onStep(RaftCore core, Input input) {
-        look(core);
+        checkLastStep(core);
         longestWait = longestWait(core);
         if (input instanceof Input.TimePassed time) {
             if (!timeIsKnown) {
                 latestDeadlineNanos = core.nextDeadlineNanos();
-                fitness.begin(time.nowNanos(), Math.min(time.nowNanos(), latestDeadlineNanos - longestWait));
+                eligibility.begin(time.nowNanos(), Math.min(time.nowNanos(), latestDeadlineNanos - longestWait));
             }
             timeIsKnown = true;
             nowNanos = time.nowNanos();
@@ -85,7 +85,7 @@ final class ElectionRules {
         } else if (input instanceof Input.HostContact contact && core.leader().equals(Optional.of(contact.peer()))) {
             onHostContact(nowNanos - contact.nanos());
         }
-        fitness.onStep(core, input);
+        eligibility.onStep(core, input);
         timePassed = input instanceof Input.TimePassed;
         roleBefore = core.role();
         termBefore = core.currentTerm();
@@ -100,7 +100,7 @@ final class ElectionRules {
 
     /** Checks a Ready. */
     void onReady(Ready ready) {
-        fitness.onReady(ready);
+        eligibility.onReady(ready);
     }
 
     /** A follower's timer runs for at most twice the election timeout, plus one timeout for each higher priority. */
@@ -121,19 +121,19 @@ final class ElectionRules {
             heardNanos = nowNanos;
             leaderGone = false;
             latestDeadlineNanos = nowNanos + longestWait;
-            fitness.heardLeader();
+            eligibility.heardLeader();
         } else if (message instanceof PreVote question) {
             if (hasAll(core, question.last())
-                    && !fitness.isMending(core)
+                    && !eligibility.isUnderRepair(core)
                     && !hearsLeader(core)
-                    && !fitness.isBound(core)) {
+                    && !eligibility.isBound(core)) {
                 grantable.add(new Grantable(question.from(), question.term()));
                 if (grantable.size() > REMEMBERED) {
                     grantable.remove(0);
                 }
             }
         } else if (message instanceof RequestVote request && !request.transfer()) {
-            boolean bound = fitness.isBound(core);
+            boolean bound = eligibility.isBound(core);
             mustKeepTerm =
                     request.term() > core.currentTerm() && (bound || (limits.checkQuorum() && hearsLeader(core)));
             mustRefuse = bound && !core.votedFor().equals(Optional.of(request.from()));
@@ -141,7 +141,7 @@ final class ElectionRules {
             mustBegin = core.role() == RaftRole.FOLLOWER
                     && message.term() == core.currentTerm()
                     && core.leader().equals(Optional.of(message.from()))
-                    && fitness.mayTakeOver(core);
+                    && eligibility.mayTakeOver(core);
         }
     }
 
@@ -156,12 +156,12 @@ final class ElectionRules {
     }
 
     /** Checks the outcome of the last step. */
-    void look(RaftCore core) {
+    void checkLastStep(RaftCore core) {
         Message message = stepped;
         stepped = null;
-        lookAtTerm(core, message);
-        lookAtTransfer(core, message);
-        lookAtOffice(core);
+        checkTerm(core, message);
+        checkTransfer(core, message);
+        checkLeadership(core);
         boolean followed = roleBefore == RaftRole.FOLLOWER;
         boolean granted = message instanceof RequestVote
                 && core.currentTerm() == message.term()
@@ -178,16 +178,16 @@ final class ElectionRules {
             // deadline, which may date from when more voters had a higher priority.
             latestDeadlineNanos = latest;
         } else if (timePassed
-                && (!fitness.isOpen(core) || core.awaitsElectionTurn())
+                && (!eligibility.isOpen(core) || core.awaitsElectionTurn())
                 && latest - latestDeadlineNanos > 0) {
             latestDeadlineNanos = latest; // its wait may have expired, and it keeps waiting
         }
         if (core.role() == RaftRole.FOLLOWER && timeIsKnown && view.readsAsked.isEmpty() && !core.isQuiescent()) {
-            lookAtTimer(core, message, granted);
+            checkTimer(core, message, granted);
         }
     }
 
-    private void lookAtTerm(RaftCore core, @Nullable Message message) {
+    private void checkTerm(RaftCore core, @Nullable Message message) {
         if (mustKeepTerm && core.currentTerm() != termBefore) {
             throw new Violation("L4", self + " hears its leader and lets " + message + " move it to another term");
         }
@@ -204,7 +204,7 @@ final class ElectionRules {
     }
 
     /** The target of a transfer must campaign at once, without a pre-vote. */
-    private void lookAtTransfer(RaftCore core, @Nullable Message message) {
+    private void checkTransfer(RaftCore core, @Nullable Message message) {
         boolean hasBegun = core.role() == RaftRole.CANDIDATE && core.currentTerm() == termBefore + 1;
         if (mustBegin && !hasBegun) {
             throw new Violation("L2", self + " is asked to lead, " + message + ", and is " + core.role());
@@ -216,7 +216,7 @@ final class ElectionRules {
      * A leader steps down only on seeing a later term, on committing its own removal or demotion, or when a timer finds
      * its quorum lost or its disk stalled (L5). With a stalled disk it must step down (L6).
      */
-    private void lookAtOffice(RaftCore core) {
+    private void checkLeadership(RaftCore core) {
         if (roleBefore != RaftRole.LEADER || core.currentTerm() != termBefore) {
             return;
         }
@@ -224,18 +224,21 @@ final class ElectionRules {
         if (core.role() != RaftRole.LEADER && !timePassed && !isOut) {
             throw new Violation("L5", self + " steps down in term " + termBefore + " without a reason");
         }
-        if (core.role() == RaftRole.LEADER && timePassed && fitness.hasSlowDisk() && !Fitness.isOnlyVoter(core)) {
+        if (core.role() == RaftRole.LEADER
+                && timePassed
+                && eligibility.hasSlowDisk()
+                && !ElectionEligibility.isOnlyVoter(core)) {
             throw new Violation("L6", self + " remains leader although its disk has stalled");
         }
     }
 
-    private void lookAtTimer(RaftCore core, @Nullable Message message, boolean granted) {
+    private void checkTimer(RaftCore core, @Nullable Message message, boolean granted) {
         long deadline = core.nextDeadlineNanos();
         if (deadline - latestDeadlineNanos > 0) {
             throw new Violation(
                     "L1", self + " resets its election timer without hearing a leader, because of " + message);
         }
-        boolean isTimer = !fitness.hasDeadlineAt(deadline);
+        boolean isTimer = !eligibility.hasDeadlineAt(deadline);
         if (granted && core.currentTerm() > termBefore && isTimer && deadline - nowNanos < limits.timeout()) {
             throw new Violation("L1", self + " does not reset its election timer after granting a vote, " + message);
         }

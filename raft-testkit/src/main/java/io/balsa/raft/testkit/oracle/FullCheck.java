@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 final class FullCheck {
 
     private final List<ServerView> servers;
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     private @Nullable Electorate committedBy; // the membership by which the last entry was committed
 
-    FullCheck(List<ServerView> servers, CommittedLog canon) {
+    FullCheck(List<ServerView> servers, CommittedLog committedLog) {
         this.servers = servers;
-        this.canon = canon;
+        this.committedLog = committedLog;
     }
 
     /**
@@ -31,7 +31,7 @@ final class FullCheck {
     }
 
     private void checkLeader(ServerView leader) {
-        long committed = canon.committedBefore(leader.term);
+        long committed = committedLog.committedBefore(leader.term);
         if (!leader.log.hasCommitted(committed)) {
             throw new Violation(
                     "S4",
@@ -49,8 +49,8 @@ final class FullCheck {
      */
     void checkUpToDate(ServerView view) {
         StoreView store = view.store();
-        long held = canon.heldByAllOf(store.lastTerm());
-        if (!store.holds(held, canon.hashAt(held))) {
+        long held = committedLog.heldByAllOf(store.lastTerm());
+        if (!store.holds(held, committedLog.hashAt(held))) {
             throw new Violation(
                     "S10",
                     view.id + " ends with an entry of term " + store.lastTerm()
@@ -65,8 +65,9 @@ final class FullCheck {
             }
         }
         Electorate by = committedBy;
-        if (by != null && !by.isDurable(canon.size(), canon.hashAt(canon.size()))) {
-            throw new Violation("S7", "entry " + canon.size() + " is committed, but no longer durable on a quorum");
+        if (by != null && !by.isDurable(committedLog.size(), committedLog.hashAt(committedLog.size()))) {
+            throw new Violation(
+                    "S7", "entry " + committedLog.size() + " is committed, but no longer durable on a quorum");
         }
     }
 

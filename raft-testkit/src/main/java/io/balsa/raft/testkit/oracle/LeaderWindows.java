@@ -80,9 +80,9 @@ final class LeaderWindows {
     private Membership members;
     private long term; // 0 unless it is leader
 
-    LeaderWindows(Optional<RaftConfig> config, Membership founding) {
+    LeaderWindows(Optional<RaftConfig> config, Membership initialMembership) {
         this.config = config;
-        members = founding;
+        members = initialMembership;
     }
 
     void clear() {
@@ -133,7 +133,7 @@ final class LeaderWindows {
         for (EntryRun run : ready.entries()) {
             onAppended(id, run, config.get());
             if (run.kind() == EntryKind.MEMBERSHIP) {
-                forgetStrangers(membership);
+                forgetNonMembers(membership);
             }
         }
         for (Message message : ready.messages()) {
@@ -144,7 +144,7 @@ final class LeaderWindows {
     }
 
     /** Drops the windows of non-members: replication starts over if they are added again. */
-    private void forgetStrangers(Membership membership) {
+    private void forgetNonMembers(Membership membership) {
         for (int number = 1; number < followers.size(); number++) {
             NodeId follower = NodeId.of(number);
             if (!membership.contains(follower) || !members.contains(follower)) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 final class LogMirror {
 
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     private final MembershipRows memberships;
     private long[] terms = new long[64];
     private long[] hashes = new long[64];
@@ -21,8 +21,8 @@ final class LogMirror {
     private int last;
 
     /** An empty log of a server that knows this membership. */
-    LogMirror(CommittedLog canon, MembershipRows.Row known) {
-        this.canon = canon;
+    LogMirror(CommittedLog committedLog, MembershipRows.Row known) {
+        this.committedLog = committedLog;
         memberships = new MembershipRows(known.membership());
         memberships.beginWith(known);
     }
@@ -45,12 +45,12 @@ final class LogMirror {
     }
 
     long termAt(long index) {
-        return index <= base ? canon.termAt(index) : terms[(int) index - 1];
+        return index <= base ? committedLog.termAt(index) : terms[(int) index - 1];
     }
 
     /** The hash of all entries up to this index. */
     long hashAt(long index) {
-        return index <= base ? canon.hashAt(index) : hashes[(int) index - 1];
+        return index <= base ? committedLog.hashAt(index) : hashes[(int) index - 1];
     }
 
     /** Whether the entry produces a result from the state machine or the session table. */
@@ -64,7 +64,7 @@ final class LogMirror {
 
     /** Whether this log matches the committed log up to this index. */
     boolean hasCommitted(long index) {
-        return has(index, canon.hashAt(index));
+        return has(index, committedLog.hashAt(index));
     }
 
     boolean isSameAs(LogMirror other) {

@@ -26,8 +26,8 @@ public final class MembershipRows {
     private final List<Row> rows = new ArrayList<>();
 
     /** Starts with only the initial membership. */
-    public MembershipRows(Membership founding) {
-        rows.add(new Row(0, founding));
+    public MembershipRows(Membership initialMembership) {
+        rows.add(new Row(0, initialMembership));
     }
 
     /** Replaces all rows with this one. */

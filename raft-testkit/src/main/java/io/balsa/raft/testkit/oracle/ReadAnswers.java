@@ -13,11 +13,11 @@ import io.balsa.raft.message.ReadReply;
  */
 final class ReadAnswers {
 
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     private boolean clocksAreWithinBounds = true;
 
-    ReadAnswers(CommittedLog canon) {
-        this.canon = canon;
+    ReadAnswers(CommittedLog committedLog) {
+        this.committedLog = committedLog;
     }
 
     /** From now on clocks may drift by more than leases allow for. */
@@ -26,7 +26,7 @@ final class ReadAnswers {
     }
 
     void onAsked(ServerView view, Input.ReadRequested read) {
-        view.readsAsked.put(read.read(), canon.size());
+        view.readsAsked.put(read.read(), committedLog.size());
     }
 
     void onReady(ServerView view, Ready ready) {
@@ -90,7 +90,7 @@ final class ReadAnswers {
         if (view.leaseTerm == 0) {
             throw new Violation("R3", view.id + " serves a read by a lease that it never had");
         }
-        if (canon.size() < index || canon.lastCommandUpTo(index) > view.applied) {
+        if (committedLog.size() < index || committedLog.lastCommandUpTo(index) > view.applied) {
             throw new Violation("R3", view.id + " serves a read at " + index + " where it has applied " + view.applied);
         }
         requireNoLaterLeader(view);
@@ -102,11 +102,11 @@ final class ReadAnswers {
      */
     private void requireNoLaterLeader(ServerView view) {
         boolean isHeld = view.leads(view.leaseTerm) && !view.transfers.hasHandedOver(view.leaseTerm);
-        if (clocksAreWithinBounds && isHeld && canon.lastCommitTerm() > view.leaseTerm) {
+        if (clocksAreWithinBounds && isHeld && committedLog.lastCommitTerm() > view.leaseTerm) {
             throw new Violation(
                     "R3",
                     view.id + " reads by its lease of term " + view.leaseTerm + ", and something is committed in term "
-                            + canon.lastCommitTerm());
+                            + committedLog.lastCommitTerm());
         }
     }
 }

@@ -32,7 +32,7 @@ import java.util.Set;
 final class ReadRules {
 
     /** A read requested from a leader, locally or by a follower. */
-    private record Asked(NodeId reader, long id) {}
+    private record ReadId(NodeId reader, long id) {}
 
     /** The last heartbeat round before a read was requested. */
     private record After(long term, long round) {}
@@ -43,11 +43,11 @@ final class ReadRules {
     private final NodeId self;
     private final Limits limits;
     private final Map<Long, Long> sentNanos = new HashMap<>(); // by round of this term; never iterated
-    private final Map<Asked, After> asked = new HashMap<>(); // never iterated
+    private final Map<ReadId, After> asked = new HashMap<>(); // never iterated
     private final Map<NodeId, Map<Long, Long>> confirmed =
             new HashMap<>(); // latest round, by server and store; never iterated
     private final Set<Long> numbers; // ids of the reads forwarded by earlier incarnations
-    private final Set<Long> numbersOfLife = new HashSet<>();
+    private final Set<Long> numbersOfIncarnation = new HashSet<>();
     private final List<Membership> memberships = new ArrayList<>(); // those in effect since the last Ready, in order
     private long term;
     private long round;
@@ -62,7 +62,7 @@ final class ReadRules {
 
     /** Called when the incarnation ends. */
     void end() {
-        numbers.addAll(numbersOfLife);
+        numbers.addAll(numbersOfIncarnation);
     }
 
     /** Called before the core steps this input. */
@@ -76,13 +76,13 @@ final class ReadRules {
             return;
         }
         if (input instanceof Input.ReadRequested read) {
-            asked.put(new Asked(self, read.read()), new After(term, round));
+            asked.put(new ReadId(self, read.read()), new After(term, round));
         } else if (input instanceof Input.Received received) {
             Message message = received.message();
             if (message instanceof HeartbeatReply reply && reply.term() == term) {
                 confirm(reply);
             } else if (message instanceof ReadRequest read && read.term() == term) {
-                asked.putIfAbsent(new Asked(read.from(), read.id()), new After(term, round));
+                asked.putIfAbsent(new ReadId(read.from(), read.id()), new After(term, round));
             }
         }
     }
@@ -121,16 +121,16 @@ final class ReadRules {
         remember(core.membership());
         for (Message message : ready.messages()) {
             if (message instanceof ReadReply reply && reply.term() == term) {
-                require(new Asked(reply.to(), reply.id()));
+                require(new ReadId(reply.to(), reply.id()));
             } else if (message instanceof ReadRequest question && numbers.contains(question.id())) {
                 throw new Violation("R2", question + " has the read id of an earlier incarnation");
             } else if (message instanceof ReadRequest question) {
-                numbersOfLife.add(question.id());
+                numbersOfIncarnation.add(question.id());
             }
         }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.ReadReady read) {
-                require(new Asked(self, read.read()));
+                require(new ReadId(self, read.read()));
             } else if (notice instanceof Notice.LeaseReady read && core.role() == RaftRole.LEADER) {
                 requireLease(read);
             }
@@ -204,7 +204,7 @@ final class ReadRules {
         return latest;
     }
 
-    private void require(Asked read) {
+    private void require(ReadId read) {
         After after = asked.get(read);
         if (after == null) {
             return;

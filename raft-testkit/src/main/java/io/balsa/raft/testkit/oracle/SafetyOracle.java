@@ -39,13 +39,13 @@ public final class SafetyOracle {
     private static final int MOST_SERVERS = 1 << 10;
 
     private final Optional<RaftConfig> config;
-    private final Membership founding;
+    private final Membership initialMembership;
     private final List<ServerView> servers = new ArrayList<>();
     private ServerView[] byNumber = new ServerView[8];
 
     private final KnownEntries known = new KnownEntries();
-    private final CommittedLog canon;
-    private final Elected elected;
+    private final CommittedLog committedLog;
+    private final TermLeaders elected;
     private final FullCheck all;
     private final CommitRules commits;
     private final ReadAnswers reads;
@@ -56,23 +56,23 @@ public final class SafetyOracle {
     private record Handover(long term, NodeId target) {}
 
     /** Creates an oracle for this initial membership. Without a configuration, it checks no limits. */
-    public SafetyOracle(Membership founding) {
-        this(founding, Optional.empty());
+    public SafetyOracle(Membership initialMembership) {
+        this(initialMembership, Optional.empty());
     }
 
     /** Creates an oracle for this initial membership and the configuration of all servers. */
-    public SafetyOracle(Membership founding, RaftConfig config) {
-        this(founding, Optional.of(config));
+    public SafetyOracle(Membership initialMembership, RaftConfig config) {
+        this(initialMembership, Optional.of(config));
     }
 
-    private SafetyOracle(Membership founding, Optional<RaftConfig> config) {
-        this.founding = founding;
+    private SafetyOracle(Membership initialMembership, Optional<RaftConfig> config) {
+        this.initialMembership = initialMembership;
         this.config = config;
-        canon = new CommittedLog(founding);
-        elected = new Elected(canon);
-        all = new FullCheck(servers, canon);
-        commits = new CommitRules(canon, elected, all);
-        reads = new ReadAnswers(canon);
+        committedLog = new CommittedLog(initialMembership);
+        elected = new TermLeaders(committedLog);
+        all = new FullCheck(servers, committedLog);
+        commits = new CommitRules(committedLog, elected, all);
+        reads = new ReadAnswers(committedLog);
     }
 
     /**
@@ -80,12 +80,12 @@ public final class SafetyOracle {
      * membership follows.
      */
     public SafetyOracle forkAt(long index) {
-        SafetyOracle fork = new SafetyOracle(founding, config);
-        fork.canon.beginWith(canon, index);
+        SafetyOracle fork = new SafetyOracle(initialMembership, config);
+        fork.committedLog.beginWith(committedLog, index);
         for (long at = 1; at <= index; at++) {
-            fork.known.agree(at, canon.termAt(at), canon.hashAt(at));
+            fork.known.agree(at, committedLog.termAt(at), committedLog.hashAt(at));
         }
-        fork.sessions.beginWith(sessions, canon.termAt(1), index);
+        fork.sessions.beginWith(sessions, committedLog.termAt(1), index);
         return fork;
     }
 
@@ -100,7 +100,7 @@ public final class SafetyOracle {
         if (number >= byNumber.length) {
             byNumber = Arrays.copyOf(byNumber, 2 * number);
         }
-        ServerView view = new ServerView(id, config, canon, founding);
+        ServerView view = new ServerView(id, config, committedLog, initialMembership);
         byNumber[number] = view;
         servers.add(view);
         return view;
@@ -116,7 +116,7 @@ public final class SafetyOracle {
 
     /** Index of the last entry that is known to be committed. */
     public long committed() {
-        return canon.size();
+        return committedLog.size();
     }
 
     /** The number of leaders elected so far. */
@@ -146,8 +146,8 @@ public final class SafetyOracle {
         ServerView view = view(id);
         StoreView before = view.store();
         boolean hadLived = view.hasLived;
-        view.founding = found.initialMembership();
-        new StartRules(view, canon, known, found, entries).start();
+        view.initialMembership = found.initialMembership();
+        new StartRules(view, committedLog, known, found, entries).start();
         view.acknowledged.onStart();
         adopt(view);
         boolean isNew = !hadLived || view.store() != before;
@@ -170,8 +170,8 @@ public final class SafetyOracle {
     }
 
     /** Whether the server lost data to corruption and is not yet repaired. */
-    public boolean isMending(NodeId id) {
-        return view(id).store().isMending();
+    public boolean isUnderRepair(NodeId id) {
+        return view(id).store().isUnderRepair();
     }
 
     /** Records the end of a server's process. Any action before its next start is a violation. */
@@ -374,7 +374,7 @@ public final class SafetyOracle {
     public void onResumed(NodeId id, LogPosition last) {
         ServerView view = living(id, "resumes");
         long index = last.index();
-        if (index > canon.size() || canon.termAt(index) != last.term() || !view.log.hasCommitted(index)) {
+        if (index > committedLog.size() || committedLog.termAt(index) != last.term() || !view.log.hasCommitted(index)) {
             throw new Violation("P3", id + " resumes after " + last + ", which its log does not confirm");
         }
         view.applied = index;
@@ -385,7 +385,7 @@ public final class SafetyOracle {
     public void onTransaction(NodeId id) {
         ServerView view = living(id, "commits a transaction");
         if (view.applied > view.store().covered()
-                && !view.store().isWritten(view.applied, canon.hashAt(view.applied))) {
+                && !view.store().isWritten(view.applied, committedLog.hashAt(view.applied))) {
             throw new Violation(
                     "P1", id + " commits entry " + view.applied + " to its database before its log has synced it");
         }
@@ -412,30 +412,30 @@ public final class SafetyOracle {
     /** A command, or an entry of a session, was applied. Entries that have no result are skipped. */
     public void onApplied(NodeId id, EntryRun run, long index, byte[] result) {
         ServerView view = living(id, "applies something");
-        if (index > view.commitIndex || index > canon.size()) {
+        if (index > view.commitIndex || index > committedLog.size()) {
             throw new Violation("S5", id + " applies " + index + ", which it does not know to be committed");
         }
-        if (canon.lastCommandUpTo(index - 1) > view.applied) {
+        if (committedLog.lastCommandUpTo(index - 1) > view.applied) {
             throw new Violation("S5", id + " applies " + index + " after " + view.applied);
         }
-        long hash = EntryHashes.mix(canon.hashAt(index - 1), EntryHashes.of(run, index));
-        if (index <= view.applied || run.term() != canon.termAt(index) || hash != canon.hashAt(index)) {
+        long hash = EntryHashes.mix(committedLog.hashAt(index - 1), EntryHashes.of(run, index));
+        if (index <= view.applied || run.term() != committedLog.termAt(index) || hash != committedLog.hashAt(index)) {
             throw new Violation(
                     "S5", id + " applies at " + index + ", after " + view.applied + ", another entry than is due");
         }
         view.applied = index;
-        if (!canon.agreeOnResult(index, EntryHashes.of(result))) {
+        if (!committedLog.agreeOnResult(index, EntryHashes.of(result))) {
             String broken = run.kind() == EntryKind.SESSION ? "R4" : "S5";
             throw new Violation(broken, id + " returns a result at " + index + " that differs from another server's");
         }
-        sessions.onFirstEntryCommitted(canon.termAt(1));
+        sessions.onFirstEntryCommitted(committedLog.termAt(1));
         sessions.onApplied(run, index, result);
     }
 
     /** Checks that the state which a message vouches for is on the sender's disk (D3). */
     public void onSent(Message message) {
         ServerView view = living(message.from(), "sends something");
-        message.dispatch(new Promises(view, view(message.to()), canon));
+        message.dispatch(new MessageChecks(view, view(message.to()), committedLog));
         if (message instanceof TimeoutNow) {
             handovers.add(new Handover(message.term(), message.to()));
         } else if (message instanceof RequestVote request

@@ -54,12 +54,12 @@ final class ServerView {
     final TransferRules transfers;
     final SnapshotRules snapshots;
     final CatchUpRules catchUp = new CatchUpRules(this);
-    final Claims claims = new Claims();
+    final PendingAcknowledgements claims = new PendingAcknowledgements();
     final AcknowledgedTail acknowledged = new AcknowledgedTail(this);
     final MessageEffects effects = new MessageEffects();
     final ProgressRules progress;
     final Optional<RaftConfig> config;
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     Optional<ElectionRules> elections = Optional.empty(); // of the current incarnation
     Optional<ReadRules> reads = Optional.empty(); // of the current incarnation
     final Set<Long> forwardedReads = new HashSet<>(); // ids used by earlier incarnations
@@ -76,7 +76,7 @@ final class ServerView {
             LogPosition.ZERO; // the end of its durable log at startup, including entries lost to corruption
     boolean mayCampaign; // it has a vote, or had one before its last Ready
     long campaignedTerm; // the last term in which it campaigned as a voter
-    Membership founding; // the membership in effect while its log has none
+    Membership initialMembership; // the membership in effect while its log has none
 
     private @Nullable Membership agreedOfCore;
     private @Nullable Membership agreedOfLog;
@@ -89,23 +89,23 @@ final class ServerView {
     long leaseTerm; // the last term that it had a lease in
     long leaseUntilNanos; // the latest end of a lease of that term, on its own clock
 
-    ServerView(NodeId id, Optional<RaftConfig> config, CommittedLog canon, Membership founding) {
+    ServerView(NodeId id, Optional<RaftConfig> config, CommittedLog committedLog, Membership initialMembership) {
         this.id = id;
         this.config = config;
-        this.canon = canon;
-        this.founding = founding;
-        MembershipRows.Row known = new MembershipRows.Row(0, founding);
-        log = new LogMirror(canon, known);
-        store = new StoreView(id, 0, canon, known);
-        windows = new LeaderWindows(config, founding);
+        this.committedLog = committedLog;
+        this.initialMembership = initialMembership;
+        MembershipRows.Row known = new MembershipRows.Row(0, initialMembership);
+        log = new LogMirror(committedLog, known);
+        store = new StoreView(id, 0, committedLog, known);
+        windows = new LeaderWindows(config, initialMembership);
         transfers = new TransferRules(
                 this, config.orElseGet(RaftConfig::defaults).electionTimeout().toNanos());
         progress = new ProgressRules(id);
-        snapshots = new SnapshotRules(this, canon);
+        snapshots = new SnapshotRules(this, committedLog);
     }
 
     boolean isForced(long index) {
-        return canon.isForced(index);
+        return committedLog.isForced(index);
     }
 
     boolean leads(long inTerm) {
@@ -150,7 +150,7 @@ final class ServerView {
     /** Records the writes of a Ready. */
     void wants(Ready ready, List<long[]> hashes) {
         if (ready.mustSync()) {
-            requireRoom(ready.entries());
+            requireBoundedBacklog(ready.entries());
             writes.add(new Write(
                     ready.number(),
                     ready.hardState(),
@@ -162,7 +162,7 @@ final class ServerView {
     }
 
     /** While the disk lags, unwritten entries are limited to twice the cache size plus a batch or two (A3). */
-    private void requireRoom(List<EntryRun> added) {
+    private void requireBoundedBacklog(List<EntryRun> added) {
         if (added.isEmpty() || config.isEmpty()) {
             return;
         }
@@ -225,8 +225,8 @@ final class ServerView {
         if (hasLived) {
             lostStores.put(store.id, store);
         }
-        MembershipRows.Row known = new MembershipRows.Row(0, founding);
-        store = new StoreView(id, storeId, canon, known);
+        MembershipRows.Row known = new MembershipRows.Row(0, initialMembership);
+        store = new StoreView(id, storeId, committedLog, known);
         ledTerm = 0;
         campaignedTerm = 0;
     }

@@ -13,20 +13,20 @@ import java.util.Optional;
 final class SnapshotRules {
 
     private final ServerView view;
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     private Optional<Long> captured = Optional.empty(); // the applied index at the last capture
-    private long told; // the core has been notified of snapshots up to this index
+    private long notified; // the core has been notified of snapshots up to this index
     private long baseIndex;
 
-    SnapshotRules(ServerView view, CommittedLog canon) {
+    SnapshotRules(ServerView view, CommittedLog committedLog) {
         this.view = view;
-        this.canon = canon;
+        this.committedLog = committedLog;
     }
 
     /** The server starts with a log that begins after this index. */
     void begin(long base) {
         baseIndex = base;
-        told = view.store().covered();
+        notified = view.store().covered();
         captured = Optional.empty();
     }
 
@@ -37,11 +37,11 @@ final class SnapshotRules {
 
     /** Its own snapshot is durable. The label must be what the state machine had applied when it was captured (S5). */
     void onTaken(SnapshotInfo snapshot) {
-        canon.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");
+        committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");
         long of = captured.orElse(-1L);
         boolean isOfCaptured = of >= 0
                 && snapshot.index() <= view.commitIndex
-                && canon.lastCommandUpTo(Math.max(of, snapshot.index())) <= Math.min(of, snapshot.index());
+                && committedLog.lastCommandUpTo(Math.max(of, snapshot.index())) <= Math.min(of, snapshot.index());
         if (!isOfCaptured) {
             throw new Violation(
                     "S5",
@@ -52,13 +52,13 @@ final class SnapshotRules {
 
     /** A leader's snapshot is durable. */
     void onReceived(SnapshotInfo snapshot) {
-        canon.requireSnapshot(snapshot, "a snapshot that " + view.id + " was sent");
+        committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " was sent");
         view.store().publish(snapshot);
     }
 
     /** The state machine must match the snapshot (S5), and never moves backwards (D1). */
     void onRestored(SnapshotInfo snapshot) {
-        canon.requireSnapshot(snapshot, "a snapshot from which " + view.id + " is restored");
+        committedLog.requireSnapshot(snapshot, "a snapshot from which " + view.id + " is restored");
         if (snapshot.index() > view.store().covered() || snapshot.index() > view.commitIndex) {
             throw new Violation(
                     "S5",
@@ -73,17 +73,17 @@ final class SnapshotRules {
 
     void onStep(Input input) {
         if (input instanceof Input.SnapshotTaken taken) {
-            tell(taken.snapshot());
+            onNotified(taken.snapshot());
         } else if (input instanceof Input.SnapshotReceived received) {
-            tell(received.snapshot());
+            onNotified(received.snapshot());
         }
     }
 
-    private void tell(SnapshotInfo snapshot) {
+    private void onNotified(SnapshotInfo snapshot) {
         if (snapshot.index() > view.store().covered()) {
             throw new Violation("D3", view.id + " counts on a " + snapshot + ", which is not on its disk");
         }
-        told = Math.max(told, snapshot.index());
+        notified = Math.max(notified, snapshot.index());
     }
 
     /**
@@ -114,7 +114,7 @@ final class SnapshotRules {
     void onReady(Ready ready, long base) {
         long covered = view.store().covered();
         long dropped = ready.snapshots().compactTo();
-        if (dropped > covered || base > covered || dropped > ready.commitIndex() || told > ready.commitIndex()) {
+        if (dropped > covered || base > covered || dropped > ready.commitIndex() || notified > ready.commitIndex()) {
             throw new Violation(
                     "D6",
                     view.id + " drops entries up to " + dropped + ", so that its log begins after " + base

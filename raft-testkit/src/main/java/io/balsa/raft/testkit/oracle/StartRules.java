@@ -20,7 +20,7 @@ import java.util.Optional;
 final class StartRules {
 
     private final ServerView view;
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     private final KnownEntries known;
     private final HardState state;
     private final LogPosition base;
@@ -29,9 +29,10 @@ final class StartRules {
     private final LogPosition promised;
     private final LogMirror found;
 
-    StartRules(ServerView view, CommittedLog canon, KnownEntries known, StoredState stored, List<EntryRun> runs) {
+    StartRules(
+            ServerView view, CommittedLog committedLog, KnownEntries known, StoredState stored, List<EntryRun> runs) {
         this.view = view;
-        this.canon = canon;
+        this.committedLog = committedLog;
         this.known = known;
         state = stored.hardState();
         base = stored.base();
@@ -39,17 +40,17 @@ final class StartRules {
         storeId = stored.identity().storeId();
         promised = stored.promised();
         requireCommitted();
-        MembershipRows.Row founding = new MembershipRows.Row(0, stored.initialMembership());
-        found = new LogMirror(canon, founding);
-        found.beginAfter(base.index(), snapshot.map(MembershipRows.Row::of).orElse(founding));
+        MembershipRows.Row initialMembership = new MembershipRows.Row(0, stored.initialMembership());
+        found = new LogMirror(committedLog, initialMembership);
+        found.beginAfter(base.index(), snapshot.map(MembershipRows.Row::of).orElse(initialMembership));
         for (EntryRun run : runs) {
             found.append(run, EntryHashes.of(run));
         }
     }
 
     private void requireCommitted() {
-        snapshot.ifPresent(info -> canon.requireSnapshot(info, "the snapshot that " + view.id + " has found"));
-        if (base.index() > covered() || base.term() != canon.termAt(base.index())) {
+        snapshot.ifPresent(info -> committedLog.requireSnapshot(info, "the snapshot that " + view.id + " has found"));
+        if (base.index() > covered() || base.term() != committedLog.termAt(base.index())) {
             throw new Violation(
                     "D6",
                     view.id + " has found a log that begins after " + base + ", and no snapshot of what was before");
@@ -182,7 +183,7 @@ final class StartRules {
         StoreView store = view.store();
         if (view.isDamaged) {
             boolean isLeft = isWhatIsLeft(held);
-            if (isLeft && isMending()) {
+            if (isLeft && isUnderRepair()) {
                 store.damaged(promised, held);
             }
             return isLeft;
@@ -190,7 +191,7 @@ final class StartRules {
         return promised.equals(store.promisedWith(found)) && isWhole(held);
     }
 
-    private boolean isMending() {
+    private boolean isUnderRepair() {
         return !found.position().isAtLeastAsUpToDateAs(promised);
     }
 

@@ -26,7 +26,7 @@ final class StoreView {
     final NodeId server;
     final long id;
     final LogMirror log;
-    private final CommittedLog canon;
+    private final CommittedLog committedLog;
     private final Map<Long, NodeId> votes = new HashMap<>(); // by term; never iterated
     private HardState state = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
@@ -37,14 +37,14 @@ final class StoreView {
             LogPosition.ZERO; // the end of the log before the corruption, which the store remembers
     private final List<LogMirror> lost =
             new ArrayList<>(); // the logs held before the corruption, until the repair ends
-    private boolean mending;
+    private boolean underRepair;
 
     /** An empty store of a server that knows this membership. */
-    StoreView(NodeId server, long id, CommittedLog canon, MembershipRows.Row known) {
+    StoreView(NodeId server, long id, CommittedLog committedLog, MembershipRows.Row known) {
         this.server = server;
         this.id = id;
-        this.canon = canon;
-        log = new LogMirror(canon, known);
+        this.committedLog = committedLog;
+        log = new LogMirror(committedLog, known);
     }
 
     HardState state() {
@@ -77,12 +77,12 @@ final class StoreView {
     }
 
     long lastTerm() {
-        return isLogKept() ? log.lastTerm() : canon.termAt(covered());
+        return isLogKept() ? log.lastTerm() : committedLog.termAt(covered());
     }
 
     /** The hash of all entries up to this index, which is not above the last one. */
     long hashAt(long index) {
-        return index <= covered() ? canon.hashAt(index) : log.hashAt(index);
+        return index <= covered() ? committedLog.hashAt(index) : log.hashAt(index);
     }
 
     boolean holds(long index, long hash) {
@@ -93,7 +93,7 @@ final class StoreView {
      * Whether this store prevents the election of a leader without this entry: it holds the entry, or lost it and is
      * under repair.
      */
-    boolean speaksFor(long index, long hash) {
+    boolean countsFor(long index, long hash) {
         return holds(index, hash) || (!lost.isEmpty() && lost.stream().anyMatch(log -> log.has(index, hash)));
     }
 
@@ -112,15 +112,16 @@ final class StoreView {
     void damaged(LogPosition upTo, LogMirror held) {
         promised = upTo;
         LogMirror copy = new LogMirror(
-                canon, new MembershipRows.Row(0, held.memberships().latest().membership()));
+                committedLog,
+                new MembershipRows.Row(0, held.memberships().latest().membership()));
         copy.copyFrom(held);
         lost.add(copy);
-        mending = true;
+        underRepair = true;
     }
 
     /** Whether it has lost entries that are not yet restored. */
-    boolean isMending() {
-        return mending;
+    boolean isUnderRepair() {
+        return underRepair;
     }
 
     /** The position that the store must report as its current or former end, if it is opened with this log. */
@@ -140,19 +141,19 @@ final class StoreView {
             }
         }
         promised = LogPosition.ZERO;
-        mend();
+        heal();
     }
 
-    private void mend() {
-        if (!mending || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promised)) {
+    private void heal() {
+        if (!underRepair || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promised)) {
             return;
         }
         for (LogMirror before : lost) {
-            long common = Math.min(before.last(), canon.size());
+            long common = Math.min(before.last(), committedLog.size());
             while (!before.hasCommitted(common)) {
                 common--;
             }
-            if (!holds(common, canon.hashAt(common))) {
+            if (!holds(common, committedLog.hashAt(common))) {
                 throw new Violation(
                         "D4",
                         server + " considers itself repaired without all " + common
@@ -160,7 +161,7 @@ final class StoreView {
             }
         }
         lost.clear();
-        mending = false;
+        underRepair = false;
     }
 
     // --- writes ---
@@ -187,7 +188,7 @@ final class StoreView {
     void hold(EntryRun run, long[] hashes) {
         log.append(run, hashes);
         forgetAcknowledged(run.firstIndex() - 1);
-        mend();
+        heal();
     }
 
     /** Records that a snapshot has durably replaced the log up to its last index. */
@@ -196,7 +197,7 @@ final class StoreView {
         if (!log.hasCommitted(installed.index())) {
             log.beginAfter(installed.index(), MembershipRows.Row.of(installed));
             forgetAcknowledged(installed.index());
-            mend();
+            heal();
         }
     }
 
@@ -243,8 +244,8 @@ final class StoreView {
         snapshot = foundSnapshot;
         mayDrop(found.base());
         forgetAcknowledged(covered());
-        mend();
-        mending = !found.position().isAtLeastAsUpToDateAs(promised);
-        promised = mending ? promised : LogPosition.ZERO;
+        heal();
+        underRepair = !found.position().isAtLeastAsUpToDateAs(promised);
+        promised = underRepair ? promised : LogPosition.ZERO;
     }
 }

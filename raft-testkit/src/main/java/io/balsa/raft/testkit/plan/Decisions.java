@@ -6,13 +6,13 @@ import java.util.List;
 public interface Decisions extends Fates {
 
     /** The number of a client's first step in the liveness phase. These steps show that the cluster makes progress. */
-    long FIRST_STEP_OF_PEACE = 1_000_001;
+    long FIRST_LIVENESS_STEP = 1_000_001;
 
     /** The scheduled faults, in time order. */
-    List<Strike> strikes();
+    List<ScheduledFault> scheduledFaults();
 
     /** The admin actions, in time order. */
-    List<Errand> errands();
+    List<AdminAction> adminActions();
 
     /** The {@code number}th step of a client, both counted from 1. A step with a negative server is left out. */
     ClientStep step(int client, long number);

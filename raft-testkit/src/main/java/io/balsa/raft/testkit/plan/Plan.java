@@ -22,26 +22,26 @@ import java.util.TreeSet;
  * own rates, so that rare combinations dominate some runs.
  *
  * @param seed the source of all random choices
- * @param founding the initial membership, with servers numbered from 1
+ * @param initialMembership the initial membership, with servers numbered from 1
  * @param config the configuration of every node
  * @param faults the enabled faults
- * @param weather the network's behaviour during the chaos phase
- * @param tempo the rates of faults and requests
+ * @param networkProfile the network's behaviour during the chaos phase
+ * @param timing the rates of faults and requests
  * @param driftPpm the maximum drift of a server's clock, in parts per million
  * @param sizes the sizes of stored files
- * @param upkeep the operator's actions and the spare servers
+ * @param operatorProfile the operator's actions and the spare servers
  * @param traits the optional features in use
  */
 public record Plan(
         long seed,
-        Membership founding,
+        Membership initialMembership,
         RaftConfig config,
         Set<Fault> faults,
-        Weather weather,
-        Tempo tempo,
+        NetworkProfile networkProfile,
+        RunTiming timing,
         int driftPpm,
         Sizes sizes,
-        Upkeep upkeep,
+        OperatorProfile operatorProfile,
         Set<Trait> traits) {
 
     /**
@@ -79,7 +79,7 @@ public record Plan(
         Plan plan = any(seed);
         Draws profile = Draws.stream(seed, "profile");
         return profile.chance(0.08)
-                ? plan.hunted()
+                ? plan.withLeaderChurn()
                 : profile.chance(0.06) ? plan.gentle() : plan.withTraits(traits).forDatabases();
     }
 
@@ -91,7 +91,7 @@ public record Plan(
         Draws draws = Draws.stream(seed, "databases");
         Set<Fault> more = new TreeSet<>(faults);
         more.add(draws.nextBoolean() ? Fault.BIT_ROT : Fault.CRASH);
-        return with(more).with(draws.nextBoolean() ? tempo.withSessions(50) : tempo);
+        return with(more).with(draws.nextBoolean() ? timing.withSessions(50) : timing);
     }
 
     private static Set<Trait> traits(long seed) {
@@ -109,8 +109,10 @@ public record Plan(
 
     /** Returns a copy with faults that must not interrupt progress: few lost messages and few servers down. */
     private Plan gentle() {
-        Weather mild = new Weather(20_000, 5_000_000, weather.inOrder(), Math.min(weather.loss(), 0.05), 0, 0, 0);
-        Tempo longer = new Tempo(100 * SECOND, 2 * SECOND, 4, SECOND / 5, tempo.sessionPercent(), false, false);
+        NetworkProfile mild = new NetworkProfile(
+                20_000, 5_000_000, networkProfile.inOrder(), Math.min(networkProfile.loss(), 0.05), 0, 0, 0);
+        RunTiming longer =
+                new RunTiming(100 * SECOND, 2 * SECOND, 4, SECOND / 5, timing.sessionPercent(), false, false);
         Set<Fault> few = EnumSet.copyOf(MILD);
         if (!faults.contains(Fault.FALSE_DEATH)) {
             few.remove(Fault.FALSE_DEATH);
@@ -120,14 +122,17 @@ public record Plan(
 
     /** Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue. */
     public boolean isGentle() {
-        return weather.loss() <= 0.05 && weather.lateness() == 0 && !tempo.quietTail() && MILD.containsAll(faults);
+        return networkProfile.loss() <= 0.05
+                && networkProfile.lateness() == 0
+                && !timing.quietTail()
+                && MILD.containsAll(faults);
     }
 
     /**
      * Returns a copy that makes figure 3.7 of the dissertation likely: leaders fail in quick succession, and entries
      * are sent one at a time.
      */
-    private Plan hunted() {
+    private Plan withLeaderChurn() {
         SnapshotConfig rare =
                 SnapshotConfig.builder().everyEntries(0).everyBytes(0).build();
         RaftConfig oneByOne = config(true)
@@ -136,8 +141,8 @@ public record Plan(
                 .snapshots(rare)
                 .build();
         double old = (seed & 1) * 0.05; // a late message may belong to a term that its receiver once led
-        Weather slow = new Weather(500_000, 8_000_000, true, 0, 0, old, old);
-        Tempo longer = new Tempo(60 * SECOND, 8 * SECOND, 4, SECOND / 30, 0, false, false);
+        NetworkProfile slow = new NetworkProfile(500_000, 8_000_000, true, 0, 0, old, old);
+        RunTiming longer = new RunTiming(60 * SECOND, 8 * SECOND, 4, SECOND / 30, 0, false, false);
         return new Plan(
                 seed,
                 members(5, 0),
@@ -147,21 +152,21 @@ public record Plan(
                 longer,
                 driftPpm,
                 new Sizes(sizes.segmentBytes, 0),
-                Upkeep.NONE,
+                OperatorProfile.NONE,
                 Set.of());
     }
 
     private static Plan any(long seed) {
         Draws options = Draws.stream(seed, "options");
         Draws more = Draws.stream(seed, "upkeep");
-        Membership founding = founding(options);
+        Membership initialMembership = initialMembership(options);
         RaftConfig.Builder config = config(options);
         Set<Fault> faults = faults(options);
         if (Draws.stream(seed, "false deaths").chance(0.4)) {
             faults.add(Fault.FALSE_DEATH);
         }
-        Weather weather = weather(options);
-        Tempo tempo = tempo(options);
+        NetworkProfile networkProfile = networkProfile(options);
+        RunTiming timing = timing(options);
         int driftPpm = options.chance(0.3) ? (int) options.logUniform(1_000, 50_000) : 100;
         int segmentBytes = options.chance(0.5) ? 4 << 10 : 64 << 10;
         if (more.chance(0.35)) {
@@ -171,10 +176,11 @@ public record Plan(
         config.snapshots(snapshots(more))
                 .maxSyncDelay(more.chance(0.2) ? Duration.ofSeconds(1) : Duration.ofSeconds(5))
                 .catchUpTimeout(Duration.ofNanos(more.logUniform(SECOND / 2, 10 * SECOND)));
-        Upkeep upkeep = upkeep(more, founding.voters().size());
+        OperatorProfile operatorProfile =
+                operatorProfile(more, initialMembership.voters().size());
         Draws sessions = Draws.stream(seed, "sessions");
         if (sessions.chance(0.35)) {
-            tempo = tempo.withSessions((int) sessions.logUniform(20, 100));
+            timing = timing.withSessions((int) sessions.logUniform(20, 100));
         }
         Draws beside = Draws.stream(seed, "beside Raft");
         config.forwardProposals(beside.chance(0.3))
@@ -182,14 +188,14 @@ public record Plan(
         int padding = more.chance(0.3) ? 0 : (int) more.logUniform(1 << 10, 16 << 10);
         return new Plan(
                 seed,
-                founding,
+                initialMembership,
                 config.build(),
                 faults,
-                weather,
-                tempo,
+                networkProfile,
+                timing,
                 driftPpm,
                 new Sizes(segmentBytes, padding),
-                upkeep,
+                operatorProfile,
                 Set.of());
     }
 
@@ -209,55 +215,89 @@ public record Plan(
                 .build();
     }
 
-    private static Upkeep upkeep(Draws options, int voters) {
+    private static OperatorProfile operatorProfile(Draws options, int voters) {
         int spares = voters <= 2 ? 1 + options.nextInt(3) : options.nextInt(4);
         if (options.chance(0.1)) {
-            return new Upkeep(spares, Set.of(), SECOND);
+            return new OperatorProfile(spares, Set.of(), SECOND);
         }
-        EnumSet<Act> acts = EnumSet.noneOf(Act.class);
+        EnumSet<ActionKind> acts = EnumSet.noneOf(ActionKind.class);
         double share = options.logUniform(20, 100) / 100.0;
-        for (Act act : Act.values()) {
+        for (ActionKind act : ActionKind.values()) {
             if (options.chance(share)) {
                 acts.add(act);
             }
         }
-        return new Upkeep(spares, acts, options.logUniform(SECOND / 4, 3 * SECOND));
+        return new OperatorProfile(spares, acts, options.logUniform(SECOND / 4, 3 * SECOND));
     }
 
     /** The {@link #basic} plan with this many voters, and no learners or spare servers. */
     public static Plan of(long seed, int servers) {
         Plan plan = basic(seed);
-        return plan.with(members(servers, 0)).with(new Upkeep(0, plan.upkeep.acts(), plan.upkeep.errandNanos()));
+        return plan.with(members(servers, 0))
+                .with(new OperatorProfile(0, plan.operatorProfile.acts(), plan.operatorProfile.actionIntervalNanos()));
     }
 
     /** Returns a copy with this initial membership. */
     public Plan with(Membership servers) {
-        return new Plan(seed, servers, config, faults, weather, tempo, driftPpm, sizes, upkeep, traits);
+        return new Plan(
+                seed, servers, config, faults, networkProfile, timing, driftPpm, sizes, operatorProfile, traits);
     }
 
     /** Returns a copy with these faults. */
     public Plan with(Set<Fault> others) {
-        return new Plan(seed, founding, config, others, weather, tempo, driftPpm, sizes, upkeep, traits);
+        return new Plan(
+                seed,
+                initialMembership,
+                config,
+                others,
+                networkProfile,
+                timing,
+                driftPpm,
+                sizes,
+                operatorProfile,
+                traits);
     }
 
     /** Returns a copy with this network profile. */
-    public Plan with(Weather other) {
-        return new Plan(seed, founding, config, faults, other, tempo, driftPpm, sizes, upkeep, traits);
+    public Plan with(NetworkProfile other) {
+        return new Plan(
+                seed, initialMembership, config, faults, other, timing, driftPpm, sizes, operatorProfile, traits);
     }
 
     /** Returns a copy with these rates. */
-    public Plan with(Tempo other) {
-        return new Plan(seed, founding, config, faults, weather, other, driftPpm, sizes, upkeep, traits);
+    public Plan with(RunTiming other) {
+        return new Plan(
+                seed,
+                initialMembership,
+                config,
+                faults,
+                networkProfile,
+                other,
+                driftPpm,
+                sizes,
+                operatorProfile,
+                traits);
     }
 
     /** Returns a copy with this operator profile. */
-    public Plan with(Upkeep other) {
-        return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, other, traits);
+    public Plan with(OperatorProfile other) {
+        return new Plan(
+                seed, initialMembership, config, faults, networkProfile, timing, driftPpm, sizes, other, traits);
     }
 
     /** Returns a copy with these traits. */
     public Plan withTraits(Set<Trait> others) {
-        return new Plan(seed, founding, config, faults, weather, tempo, driftPpm, sizes, upkeep, others);
+        return new Plan(
+                seed,
+                initialMembership,
+                config,
+                faults,
+                networkProfile,
+                timing,
+                driftPpm,
+                sizes,
+                operatorProfile,
+                others);
     }
 
     /** Whether the run uses this feature. */
@@ -267,7 +307,7 @@ public record Plan(
 
     /** How many servers there are, members or not. */
     public int size() {
-        return founding.members().size() + upkeep.spares();
+        return initialMembership.members().size() + operatorProfile.spares();
     }
 
     /** The longest election timeout, in nanoseconds: the unit in which liveness is measured. */
@@ -297,7 +337,7 @@ public record Plan(
         return Membership.ofVoters(greeters);
     }
 
-    private static Membership founding(Draws options) {
+    private static Membership initialMembership(Draws options) {
         if (options.chance(0.1)) {
             return members(1 + options.nextInt(2), 0);
         }
@@ -351,12 +391,12 @@ public record Plan(
         return faults;
     }
 
-    private static Weather weather(Draws options) {
+    private static NetworkProfile networkProfile(Draws options) {
         if (options.chance(0.15)) {
-            return Weather.FAIR;
+            return NetworkProfile.FAIR;
         }
         boolean slow = options.chance(0.12); // so that replies often arrive in a later term
-        return new Weather(
+        return new NetworkProfile(
                 options.logUniform(10_000, 1_000_000),
                 slow ? options.logUniform(SECOND / 10, SECOND) : options.logUniform(1_000_000, 50_000_000),
                 options.nextBoolean(),
@@ -366,8 +406,8 @@ public record Plan(
                 options.nextBoolean() ? options.logUniform(1, 50) / 10_000.0 : 0);
     }
 
-    private static Tempo tempo(Draws options) {
-        return new Tempo(
+    private static RunTiming timing(Draws options) {
+        return new RunTiming(
                 options.between(15, 30) * SECOND,
                 options.logUniform(SECOND / 5, 4 * SECOND),
                 4,
@@ -381,8 +421,8 @@ public record Plan(
     public String toString() {
         return "%d voters%s, preVote %s, checkQuorum %s%s, batches of %d B and %d in flight, segments of %d B; %s, with %d B of padding; %s; faults %s; network: %s; chaos of %d s, a fault every %.1f s%s, %d %% of the commands in sessions; clocks off by %d ppm%s"
                 .formatted(
-                        founding.voters().size(),
-                        founding.learners().isEmpty() ? "" : " and a learner",
+                        initialMembership.voters().size(),
+                        initialMembership.learners().isEmpty() ? "" : " and a learner",
                         config.preVote() ? "on" : "off",
                         config.checkQuorum() ? "on" : "off",
                         config.leaseReads() ? ", leases with clocks up to " + config.maxClockDrift() + " apart" : "",
@@ -391,13 +431,13 @@ public record Plan(
                         sizes.segmentBytes,
                         words(config),
                         sizes.paddingBytes,
-                        upkeep,
+                        operatorProfile,
                         faults,
-                        weather,
-                        tempo.chaosNanos() / SECOND,
-                        tempo.strikeNanos() / 1e9,
-                        tempo.quietTail() ? ", with a quiet tail" : "",
-                        tempo.sessionPercent(),
+                        networkProfile,
+                        timing.chaosNanos() / SECOND,
+                        timing.faultIntervalNanos() / 1e9,
+                        timing.quietTail() ? ", with a quiet tail" : "",
+                        timing.sessionPercent(),
                         driftPpm,
                         traits.isEmpty() ? "" : "; " + traits);
     }

@@ -19,8 +19,8 @@ public final class SeededDecisions implements Decisions {
     }
 
     @Override
-    public List<Strike> strikes() {
-        List<Strike> strikes = new ArrayList<>();
+    public List<ScheduledFault> scheduledFaults() {
+        List<ScheduledFault> scheduledFaults = new ArrayList<>();
         List<Fault> faults = new ArrayList<>(plan.faults());
         faults.remove(Fault.FALSE_DEATH);
         if (faults.contains(Fault.POWER_CUT)) {
@@ -28,28 +28,30 @@ public final class SeededDecisions implements Decisions {
                     Fault.POWER_CUT, Fault.POWER_CUT)); // weighted up, because few power cuts find unsynced data
         }
         Draws draws = Draws.stream(plan.seed(), "nemesis");
-        long mean = plan.tempo().strikeNanos();
+        long mean = plan.timing().faultIntervalNanos();
         long at = draws.between(0, 2 * mean);
-        while (at < plan.tempo().chaosNanos() && !faults.isEmpty()) {
+        while (at < plan.timing().chaosNanos() && !faults.isEmpty()) {
             Fault fault = faults.get(draws.nextInt(faults.size()));
-            int victim = draws.chance(0.4) ? Strike.LEADER : 1 + draws.nextInt(plan.size());
-            strikes.add(new Strike(strikes.size() + 1, at, fault, victim, lasts(fault, draws), draws.nextLong()));
+            int victim = draws.chance(0.4) ? ScheduledFault.LEADER : 1 + draws.nextInt(plan.size());
+            scheduledFaults.add(new ScheduledFault(
+                    scheduledFaults.size() + 1, at, fault, victim, lasts(fault, draws), draws.nextLong()));
             at += draws.between(mean / 10, 2 * mean);
         }
         if (plan.faults().contains(Fault.FALSE_DEATH)) {
-            addFalseDeaths(strikes);
-            strikes.sort(Comparator.comparingLong(Strike::atNanos));
+            addFalseDeaths(scheduledFaults);
+            scheduledFaults.sort(Comparator.comparingLong(ScheduledFault::atNanos));
         }
-        return strikes;
+        return scheduledFaults;
     }
 
     /** False reports are harmless, so there can be many. Adding them does not change the other faults. */
-    private void addFalseDeaths(List<Strike> strikes) {
+    private void addFalseDeaths(List<ScheduledFault> scheduledFaults) {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
         long most = draws.logUniform(SECOND / 10, 2 * SECOND);
-        for (long at = draws.between(0, most); at < plan.tempo().chaosNanos(); at += draws.between(most / 10, most)) {
+        for (long at = draws.between(0, most); at < plan.timing().chaosNanos(); at += draws.between(most / 10, most)) {
             int told = 1 + draws.nextInt(plan.size());
-            strikes.add(new Strike(strikes.size() + 1, at, Fault.FALSE_DEATH, told, 0, draws.nextLong()));
+            scheduledFaults.add(
+                    new ScheduledFault(scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, told, 0, draws.nextLong()));
         }
     }
 
@@ -69,45 +71,48 @@ public final class SeededDecisions implements Decisions {
     }
 
     @Override
-    public List<Errand> errands() {
-        List<Errand> errands = new ArrayList<>();
-        List<Act> acts = new ArrayList<>(plan.upkeep().acts());
+    public List<AdminAction> adminActions() {
+        List<AdminAction> adminActions = new ArrayList<>();
+        List<ActionKind> acts = new ArrayList<>(plan.operatorProfile().acts());
         Draws draws = Draws.stream(plan.seed(), "operator");
-        long mean = plan.upkeep().errandNanos();
-        long within = 3 * plan.weather().mostDelayNanos() + SECOND / 100; // when only some servers have received it
+        long mean = plan.operatorProfile().actionIntervalNanos();
+        long within =
+                3 * plan.networkProfile().mostDelayNanos() + SECOND / 100; // when only some servers have received it
         long at = draws.between(SECOND, 2 * SECOND + mean);
-        while (at < plan.tempo().chaosNanos() && !acts.isEmpty()) {
-            Act act = acts.get(draws.nextInt(acts.size()));
-            int asked = draws.chance(0.85) ? Errand.LEADER : 1 + draws.nextInt(plan.size());
-            errands.add(new Errand(errands.size() + 1, at, act, asked, moment(act, draws), within, draws.nextLong()));
+        while (at < plan.timing().chaosNanos() && !acts.isEmpty()) {
+            ActionKind act = acts.get(draws.nextInt(acts.size()));
+            int asked = draws.chance(0.85) ? AdminAction.LEADER : 1 + draws.nextInt(plan.size());
+            adminActions.add(new AdminAction(
+                    adminActions.size() + 1, at, act, asked, moment(act, draws), within, draws.nextLong()));
             at += draws.between(mean / 10, 2 * mean);
         }
-        return errands;
+        return adminActions;
     }
 
-    private Moment moment(Act act, Draws draws) {
-        List<Moment> all = List.of(Moment.values());
-        boolean mayBeJoint = act == Act.SEVERAL || act == Act.REPLACE;
-        Moment drawn = draws.chance(mayBeJoint ? 0.25 : 0.5) ? Moment.ANY : all.get(draws.nextInt(all.size()));
-        if (mayBeJoint && drawn.isAwaited() && drawn != Moment.NEW_LEADER) {
-            drawn = drawn == Moment.INSTALLING
-                    ? Moment.THEN_CUT_OFF
-                    : Moment.THEN_CRASH; // possibly during the joint phase
+    private Trigger moment(ActionKind act, Draws draws) {
+        List<Trigger> all = List.of(Trigger.values());
+        boolean mayBeJoint = act == ActionKind.SEVERAL || act == ActionKind.REPLACE;
+        Trigger drawn = draws.chance(mayBeJoint ? 0.25 : 0.5) ? Trigger.ANY : all.get(draws.nextInt(all.size()));
+        if (mayBeJoint && drawn.isAwaited() && drawn != Trigger.NEW_LEADER) {
+            drawn = drawn == Trigger.INSTALLING
+                    ? Trigger.THEN_CUT_OFF
+                    : Trigger.THEN_CRASH; // possibly during the joint phase
         }
-        return plan.isGentle() && !drawn.isAwaited() ? Moment.ANY : drawn;
+        return plan.isGentle() && !drawn.isAwaited() ? Trigger.ANY : drawn;
     }
 
     @Override
     public Fate fate(int link, int kind, long number) {
-        return plan.weather().fate(Draws.of(plan.seed(), FATES, ((long) link << 8) + kind, number));
+        return plan.networkProfile().fate(Draws.of(plan.seed(), FATES, ((long) link << 8) + kind, number));
     }
 
     @Override
     public ClientStep step(int client, long number) {
         Draws chance = Draws.of(plan.seed(), STEPS, client, number);
-        long pause = chance.between(1, 2 * plan.tempo().clientPauseNanos());
-        int among =
-                chance.chance(0.8) ? plan.founding().members().size() : plan.size(); // few requests go to non-members
+        long pause = chance.between(1, 2 * plan.timing().clientPauseNanos());
+        int among = chance.chance(0.8)
+                ? plan.initialMembership().members().size()
+                : plan.size(); // few requests go to non-members
         return new ClientStep(pause, 1 + chance.nextInt(among), chance.nextLong());
     }
 }

@@ -4,13 +4,13 @@ import io.balsa.raft.BatchConfig;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.testkit.plan.Act;
+import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Tempo;
+import io.balsa.raft.testkit.plan.RunTiming;
 import io.balsa.raft.testkit.plan.Trait;
-import io.balsa.raft.testkit.plan.Upkeep;
-import io.balsa.raft.testkit.plan.Weather;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -39,11 +39,11 @@ final class Options {
         values.put("learners", "0");
         values.put("faults", NONE);
         putConfig(values, usual());
-        putWeather(values, Weather.FAIR);
-        putTempo(values, new Tempo(15_000_000_000L, 1_000_000_000L, 4, 100_000_000L, 0, false, false));
+        putNetworkProfile(values, NetworkProfile.FAIR);
+        putTiming(values, new RunTiming(15_000_000_000L, 1_000_000_000L, 4, 100_000_000L, 0, false, false));
         values.put("clocks.driftPpm", "0");
         values.put("segmentBytes", Integer.toString(64 << 10));
-        putUpkeep(values, Upkeep.NONE);
+        putOperatorProfile(values, OperatorProfile.NONE);
         values.put("padding", "0");
         values.put("traits", NONE);
         return new Options(values);
@@ -52,15 +52,16 @@ final class Options {
     static Options of(Plan plan) {
         Options options = quiet(plan.seed());
         Map<String, String> values = options.values;
-        values.put("voters", Integer.toString(plan.founding().voters().size()));
-        values.put("learners", Integer.toString(plan.founding().learners().size()));
+        values.put("voters", Integer.toString(plan.initialMembership().voters().size()));
+        values.put(
+                "learners", Integer.toString(plan.initialMembership().learners().size()));
         values.put("faults", names(plan.faults()));
         putConfig(values, plan.config());
-        putWeather(values, plan.weather());
-        putTempo(values, plan.tempo());
+        putNetworkProfile(values, plan.networkProfile());
+        putTiming(values, plan.timing());
         values.put("clocks.driftPpm", Integer.toString(plan.driftPpm()));
         values.put("segmentBytes", Integer.toString(plan.sizes().segmentBytes()));
-        putUpkeep(values, plan.upkeep());
+        putOperatorProfile(values, plan.operatorProfile());
         values.put("padding", Integer.toString(plan.sizes().paddingBytes()));
         values.put("traits", names(plan.traits()));
         return options;
@@ -71,10 +72,10 @@ final class Options {
         return names.isEmpty() ? NONE : names;
     }
 
-    private static void putUpkeep(Map<String, String> values, Upkeep upkeep) {
-        values.put("spares", Integer.toString(upkeep.spares()));
-        values.put("acts", names(upkeep.acts()));
-        values.put("errandEach", Seconds.text(upkeep.errandNanos()));
+    private static void putOperatorProfile(Map<String, String> values, OperatorProfile operatorProfile) {
+        values.put("spares", Integer.toString(operatorProfile.spares()));
+        values.put("acts", names(operatorProfile.acts()));
+        values.put("errandEach", Seconds.text(operatorProfile.actionIntervalNanos()));
     }
 
     /** The defaults on a large heap. */
@@ -117,24 +118,24 @@ final class Options {
         values.put("snapshots.compress", Boolean.toString(snapshots.compress()));
     }
 
-    private static void putWeather(Map<String, String> values, Weather weather) {
-        values.put("weather.leastDelay", Seconds.text(weather.leastDelayNanos()));
-        values.put("weather.mostDelay", Seconds.text(weather.mostDelayNanos()));
-        values.put("weather.inOrder", Boolean.toString(weather.inOrder()));
-        values.put("weather.loss", Double.toString(weather.loss()));
-        values.put("weather.duplication", Double.toString(weather.duplication()));
-        values.put("weather.lateness", Double.toString(weather.lateness()));
-        values.put("weather.staleness", Double.toString(weather.staleness()));
+    private static void putNetworkProfile(Map<String, String> values, NetworkProfile networkProfile) {
+        values.put("weather.leastDelay", Seconds.text(networkProfile.leastDelayNanos()));
+        values.put("weather.mostDelay", Seconds.text(networkProfile.mostDelayNanos()));
+        values.put("weather.inOrder", Boolean.toString(networkProfile.inOrder()));
+        values.put("weather.loss", Double.toString(networkProfile.loss()));
+        values.put("weather.duplication", Double.toString(networkProfile.duplication()));
+        values.put("weather.lateness", Double.toString(networkProfile.lateness()));
+        values.put("weather.staleness", Double.toString(networkProfile.staleness()));
     }
 
-    private static void putTempo(Map<String, String> values, Tempo tempo) {
-        values.put("chaos", Seconds.text(tempo.chaosNanos()));
-        values.put("strikeEach", Seconds.text(tempo.strikeNanos()));
-        values.put("clients", Integer.toString(tempo.clients()));
-        values.put("clientPause", Seconds.text(tempo.clientPauseNanos()));
-        values.put("sessionPercent", Integer.toString(tempo.sessionPercent()));
-        values.put("quietTail", Boolean.toString(tempo.quietTail()));
-        values.put("stability", Boolean.toString(tempo.stability()));
+    private static void putTiming(Map<String, String> values, RunTiming timing) {
+        values.put("chaos", Seconds.text(timing.chaosNanos()));
+        values.put("strikeEach", Seconds.text(timing.faultIntervalNanos()));
+        values.put("clients", Integer.toString(timing.clients()));
+        values.put("clientPause", Seconds.text(timing.clientPauseNanos()));
+        values.put("sessionPercent", Integer.toString(timing.sessionPercent()));
+        values.put("quietTail", Boolean.toString(timing.quietTail()));
+        values.put("stability", Boolean.toString(timing.stability()));
     }
 
     /** All options, in the order in which they are written. */
@@ -175,9 +176,9 @@ final class Options {
     }
 
     /** Returns a copy with this network profile. */
-    Options with(Weather weather) {
+    Options with(NetworkProfile networkProfile) {
         Options other = new Options(values);
-        putWeather(other.values, weather);
+        putNetworkProfile(other.values, networkProfile);
         return other;
     }
 
@@ -194,11 +195,11 @@ final class Options {
                 Plan.members(integer("voters"), integer("learners")),
                 config(),
                 faults(),
-                weather(),
-                tempo(),
+                networkProfile(),
+                timing(),
                 integer("clocks.driftPpm"),
                 new Plan.Sizes(integer("segmentBytes"), integer("padding")),
-                new Upkeep(integer("spares"), acts(), nanos("errandEach")),
+                new OperatorProfile(integer("spares"), acts(), nanos("errandEach")),
                 named("traits", Trait.class));
     }
 
@@ -247,8 +248,8 @@ final class Options {
         return named("faults", Fault.class);
     }
 
-    private Set<Act> acts() {
-        return named("acts", Act.class);
+    private Set<ActionKind> acts() {
+        return named("acts", ActionKind.class);
     }
 
     private <E extends Enum<E>> Set<E> named(String key, Class<E> kind) {
@@ -261,8 +262,8 @@ final class Options {
         return Collections.unmodifiableSet(some);
     }
 
-    private Weather weather() {
-        return new Weather(
+    private NetworkProfile networkProfile() {
+        return new NetworkProfile(
                 nanos("weather.leastDelay"),
                 nanos("weather.mostDelay"),
                 flag("weather.inOrder"),
@@ -272,8 +273,8 @@ final class Options {
                 Double.parseDouble(get("weather.staleness")));
     }
 
-    private Tempo tempo() {
-        return new Tempo(
+    private RunTiming timing() {
+        return new RunTiming(
                 nanos("chaos"),
                 nanos("strikeEach"),
                 integer("clients"),

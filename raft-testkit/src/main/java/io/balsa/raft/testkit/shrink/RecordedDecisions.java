@@ -1,11 +1,11 @@
 package io.balsa.raft.testkit.shrink;
 
+import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.ClientStep;
 import io.balsa.raft.testkit.plan.Decisions;
-import io.balsa.raft.testkit.plan.Errand;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Strike;
+import io.balsa.raft.testkit.plan.ScheduledFault;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,13 +22,13 @@ public final class RecordedDecisions implements Decisions {
     }
 
     @Override
-    public List<Strike> strikes() {
-        return decisions.strikes();
+    public List<ScheduledFault> scheduledFaults() {
+        return decisions.scheduledFaults();
     }
 
     @Override
-    public List<Errand> errands() {
-        return decisions.errands();
+    public List<AdminAction> adminActions() {
+        return decisions.adminActions();
     }
 
     @Override
@@ -41,7 +41,7 @@ public final class RecordedDecisions implements Decisions {
     @Override
     public ClientStep step(int client, long number) {
         ClientStep step = decisions.step(client, number);
-        if (number < FIRST_STEP_OF_PEACE && step.server() > 0) {
+        if (number < FIRST_LIVENESS_STEP && step.server() > 0) {
             steps.put(new StepName(client, number), step);
         }
         return step;
@@ -49,13 +49,13 @@ public final class RecordedDecisions implements Decisions {
 
     /** The decisions so far, as the scenario of a run that ended at this time. */
     public Scenario scenario(Plan plan, String expects, long endNanos) {
-        List<Strike> strikes = decisions.strikes().stream()
-                .filter(strike -> strike.atNanos() <= endNanos)
+        List<ScheduledFault> scheduledFaults = decisions.scheduledFaults().stream()
+                .filter(scheduled -> scheduled.atNanos() <= endNanos)
                 .toList();
-        List<Errand> errands = decisions.errands().stream()
-                .filter(errand -> errand.atNanos() <= endNanos)
+        List<AdminAction> adminActions = decisions.adminActions().stream()
+                .filter(adminAction -> adminAction.atNanos() <= endNanos)
                 .toList();
-        return new Scenario(expects, plan, strikes, errands, steps, fates);
+        return new Scenario(expects, plan, scheduledFaults, adminActions, steps, fates);
     }
 
     /** Whether the run requested this step. */

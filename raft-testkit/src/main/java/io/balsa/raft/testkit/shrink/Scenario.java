@@ -1,15 +1,15 @@
 package io.balsa.raft.testkit.shrink;
 
+import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.ClientStep;
 import io.balsa.raft.testkit.plan.Decisions;
-import io.balsa.raft.testkit.plan.Errand;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.SeededDecisions;
-import io.balsa.raft.testkit.plan.Strike;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.ClusterRun;
-import io.balsa.raft.testkit.world.Story;
+import io.balsa.raft.testkit.world.Trace;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -23,55 +23,55 @@ import java.util.function.Function;
  *
  * @param expects the invariant that it violates, or once did; empty if none
  * @param plan the options
- * @param strikes the scheduled faults, in time order
- * @param errands the admin actions, in time order
+ * @param scheduledFaults the scheduled faults, in time order
+ * @param adminActions the admin actions, in time order
  * @param steps the client steps of the chaos phase; unlisted ones are skipped
  * @param fates the message fates that override the plan's network profile
  */
 public record Scenario(
         String expects,
         Plan plan,
-        List<Strike> strikes,
-        List<Errand> errands,
+        List<ScheduledFault> scheduledFaults,
+        List<AdminAction> adminActions,
         SortedMap<StepName, ClientStep> steps,
         SortedMap<MessageName, Fate> fates) {
 
     /** The maps and lists are copied. */
     public Scenario {
-        strikes = List.copyOf(strikes);
-        errands = List.copyOf(errands);
+        scheduledFaults = List.copyOf(scheduledFaults);
+        adminActions = List.copyOf(adminActions);
         steps = Collections.unmodifiableSortedMap(new TreeMap<>(steps));
         fates = Collections.unmodifiableSortedMap(new TreeMap<>(fates));
     }
 
     /** Returns a copy with this plan. */
     public Scenario with(Plan other) {
-        return new Scenario(expects, other, strikes, errands, steps, fates);
+        return new Scenario(expects, other, scheduledFaults, adminActions, steps, fates);
     }
 
     /** Returns a copy with these scheduled faults. */
-    public Scenario with(List<Strike> others) {
-        return new Scenario(expects, plan, others, errands, steps, fates);
+    public Scenario with(List<ScheduledFault> others) {
+        return new Scenario(expects, plan, others, adminActions, steps, fates);
     }
 
     /** Returns a copy with these admin actions. */
-    public Scenario withErrands(List<Errand> others) {
-        return new Scenario(expects, plan, strikes, others, steps, fates);
+    public Scenario withAdminActions(List<AdminAction> others) {
+        return new Scenario(expects, plan, scheduledFaults, others, steps, fates);
     }
 
     /** Returns a copy with these client steps. */
     public Scenario withSteps(SortedMap<StepName, ClientStep> others) {
-        return new Scenario(expects, plan, strikes, errands, others, fates);
+        return new Scenario(expects, plan, scheduledFaults, adminActions, others, fates);
     }
 
     /** Returns a copy with these message fates. */
     public Scenario withFates(SortedMap<MessageName, Fate> others) {
-        return new Scenario(expects, plan, strikes, errands, steps, others);
+        return new Scenario(expects, plan, scheduledFaults, adminActions, steps, others);
     }
 
     /** The number of listed decisions. */
     public int size() {
-        return strikes.size() + errands.size() + steps.size() + fates.size();
+        return scheduledFaults.size() + adminActions.size() + steps.size() + fates.size();
     }
 
     public Decisions decisions() {
@@ -79,8 +79,8 @@ public record Scenario(
     }
 
     /** Runs the scenario. */
-    public ClusterRun.Result run(Function<Plan, Workload> workloads, Optional<Story> story) {
-        return new ClusterRun(plan, decisions(), workloads.apply(plan), story).run();
+    public ClusterRun.Result run(Function<Plan, Workload> workloads, Optional<Trace> trace) {
+        return new ClusterRun(plan, decisions(), workloads.apply(plan), trace).run();
     }
 
     private final class Scripted implements Decisions {
@@ -88,13 +88,13 @@ public record Scenario(
         private final Decisions seeded = new SeededDecisions(plan);
 
         @Override
-        public List<Strike> strikes() {
-            return strikes;
+        public List<ScheduledFault> scheduledFaults() {
+            return scheduledFaults;
         }
 
         @Override
-        public List<Errand> errands() {
-            return errands;
+        public List<AdminAction> adminActions() {
+            return adminActions;
         }
 
         @Override
@@ -107,7 +107,7 @@ public record Scenario(
         @Override
         public ClientStep step(int client, long number) {
             ClientStep drawn = seeded.step(client, number);
-            if (number >= Decisions.FIRST_STEP_OF_PEACE) {
+            if (number >= Decisions.FIRST_LIVENESS_STEP) {
                 return drawn;
             }
             return steps.getOrDefault(new StepName(client, number), new ClientStep(drawn.pauseNanos(), -1, 0));

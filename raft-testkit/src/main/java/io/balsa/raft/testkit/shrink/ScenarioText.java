@@ -1,12 +1,12 @@
 package io.balsa.raft.testkit.shrink;
 
-import io.balsa.raft.testkit.plan.Act;
+import io.balsa.raft.testkit.plan.ActionKind;
+import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.ClientStep;
-import io.balsa.raft.testkit.plan.Errand;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fault;
-import io.balsa.raft.testkit.plan.Moment;
-import io.balsa.raft.testkit.plan.Strike;
+import io.balsa.raft.testkit.plan.ScheduledFault;
+import io.balsa.raft.testkit.plan.Trigger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,8 +50,8 @@ public final class ScenarioText {
 
     private static final int SERVERS = 256;
 
-    private final List<Strike> strikes = new ArrayList<>();
-    private final List<Errand> errands = new ArrayList<>();
+    private final List<ScheduledFault> scheduledFaults = new ArrayList<>();
+    private final List<AdminAction> adminActions = new ArrayList<>();
     private final SortedMap<StepName, ClientStep> steps = new TreeMap<>();
     private final SortedMap<MessageName, Fate> fates = new TreeMap<>();
     private Options options = Options.quiet(0);
@@ -71,31 +71,35 @@ public final class ScenarioText {
                 .forEach((key, value) ->
                         text.append(key).append(" = ").append(value).append('\n'));
         text.append('\n');
-        scenario.strikes().forEach(strike -> text.append(line(strike)).append('\n'));
-        scenario.errands().forEach(errand -> text.append(line(errand)).append('\n'));
+        scenario.scheduledFaults()
+                .forEach(scheduled -> text.append(line(scheduled)).append('\n'));
+        scenario.adminActions()
+                .forEach(adminAction -> text.append(line(adminAction)).append('\n'));
         scenario.steps().forEach((name, step) -> text.append(line(name, step)).append('\n'));
         scenario.fates().forEach((name, fate) -> text.append(line(name, fate)).append('\n'));
         return text.toString();
     }
 
-    private static String line(Strike strike) {
-        return "strike " + strike.number() + " at " + Seconds.text(strike.atNanos()) + " " + strike.fault() + " of "
-                + who(strike.victim()) + " for " + Seconds.text(strike.lastsNanos()) + " chance " + strike.chance();
+    private static String line(ScheduledFault scheduled) {
+        return "strike " + scheduled.number() + " at " + Seconds.text(scheduled.atNanos()) + " " + scheduled.fault()
+                + " of " + who(scheduled.victim()) + " for " + Seconds.text(scheduled.lastsNanos()) + " chance "
+                + scheduled.chance();
     }
 
-    private static String line(Errand errand) {
-        return "errand " + errand.number() + " at " + Seconds.text(errand.atNanos()) + " " + errand.act() + " of "
-                + who(errand.asked()) + " when " + errand.moment() + " within "
-                + Seconds.text(errand.withinNanos()) + " chance " + errand.chance();
+    private static String line(AdminAction adminAction) {
+        return "errand " + adminAction.number() + " at " + Seconds.text(adminAction.atNanos()) + " " + adminAction.act()
+                + " of "
+                + who(adminAction.asked()) + " when " + adminAction.moment() + " within "
+                + Seconds.text(adminAction.withinNanos()) + " chance " + adminAction.chance();
     }
 
     /** Formats the target of a fault or admin action; 0 stands for the leader. */
     private static String who(int number) {
-        return number == Strike.LEADER ? "leader" : Integer.toString(number);
+        return number == ScheduledFault.LEADER ? "leader" : Integer.toString(number);
     }
 
     private static int number(String who) {
-        return who.equals("leader") ? Strike.LEADER : Integer.parseInt(who);
+        return who.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(who);
     }
 
     private static String line(StepName name, ClientStep step) {
@@ -135,10 +139,15 @@ public final class ScenarioText {
                         "line " + (i + 1) + ", '" + lines.get(i) + "': " + e.getMessage(), e);
             }
         }
-        reader.strikes.sort(Comparator.comparingLong(Strike::atNanos));
-        reader.errands.sort(Comparator.comparingLong(Errand::atNanos));
+        reader.scheduledFaults.sort(Comparator.comparingLong(ScheduledFault::atNanos));
+        reader.adminActions.sort(Comparator.comparingLong(AdminAction::atNanos));
         return new Scenario(
-                reader.expects, reader.options.plan(), reader.strikes, reader.errands, reader.steps, reader.fates);
+                reader.expects,
+                reader.options.plan(),
+                reader.scheduledFaults,
+                reader.adminActions,
+                reader.steps,
+                reader.fates);
     }
 
     private void line(String line) {
@@ -147,8 +156,8 @@ public final class ScenarioText {
         }
         List<String> words = List.of(line.split("\\s+", -1));
         switch (words.get(0)) {
-            case "strike" -> strike(words);
-            case "errand" -> errand(words);
+            case "strike" -> scheduled(words);
+            case "errand" -> adminAction(words);
             case "step" -> step(words);
             case "fate" -> fate(words);
             default -> option(line);
@@ -169,8 +178,8 @@ public final class ScenarioText {
         }
     }
 
-    private void strike(List<String> words) {
-        strikes.add(new Strike(
+    private void scheduled(List<String> words) {
+        scheduledFaults.add(new ScheduledFault(
                 Integer.parseInt(words.get(1)),
                 Seconds.nanos(after("at", words)),
                 Fault.valueOf(words.get(words.indexOf("of") - 1)),
@@ -179,13 +188,13 @@ public final class ScenarioText {
                 Long.parseLong(after("chance", words))));
     }
 
-    private void errand(List<String> words) {
-        errands.add(new Errand(
+    private void adminAction(List<String> words) {
+        adminActions.add(new AdminAction(
                 Integer.parseInt(words.get(1)),
                 Seconds.nanos(after("at", words)),
-                Act.valueOf(words.get(words.indexOf("of") - 1)),
+                ActionKind.valueOf(words.get(words.indexOf("of") - 1)),
                 number(after("of", words)),
-                Moment.valueOf(after("when", words)),
+                Trigger.valueOf(after("when", words)),
                 Seconds.nanos(after("within", words)),
                 Long.parseLong(after("chance", words))));
     }

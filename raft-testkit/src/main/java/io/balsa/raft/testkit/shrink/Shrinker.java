@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.shrink;
 
+import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.ClientStep;
-import io.balsa.raft.testkit.plan.Errand;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.SeededDecisions;
-import io.balsa.raft.testkit.plan.Strike;
-import io.balsa.raft.testkit.plan.Weather;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.ClusterRun;
 import java.util.ArrayList;
@@ -106,14 +106,14 @@ public final class Shrinker {
     /** The smallest scenario so far, and the strategies for reducing it. */
     private final class Search {
 
-        private final Weather weather; // of the failing run
+        private final NetworkProfile networkProfile; // of the failing run
         private Scenario best;
         private ClusterRun.Result result;
 
         Search(Recorded failing) {
             best = failing.scenario;
             result = failing.result;
-            weather = best.plan().weather();
+            networkProfile = best.plan().networkProfile();
         }
 
         Shrunk run() {
@@ -121,8 +121,8 @@ public final class Shrinker {
             for (int round = 1, before = -1; round <= MAX_ROUNDS && measure() != before && !isSpent(); round++) {
                 before = measure();
                 calm();
-                pass("strikes", best.strikes(), strikes -> best.with(strikes));
-                pass("errands", best.errands(), errands -> best.withErrands(errands));
+                pass("strikes", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
+                pass("errands", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
                 pass("client steps", List.copyOf(best.steps().keySet()), this::withSteps);
                 pass("message faults", troubled(), names -> withFates(ordinary(), names));
                 pass("message delays", ordinary(), names -> withFates(troubled(), names));
@@ -145,8 +145,9 @@ public final class Shrinker {
         }
 
         private void say(String what) {
-            progress.accept(what + ": " + best.strikes().size() + " faults, "
-                    + best.errands().size() + " admin requests, " + best.steps().size() + " client steps, "
+            progress.accept(what + ": " + best.scheduledFaults().size() + " faults, "
+                    + best.adminActions().size() + " admin requests, "
+                    + best.steps().size() + " client steps, "
                     + best.fates().size()
                     + " message fates, fails after " + Seconds.text(result.simulatedNanos()) + " s; " + runs
                     + " runs");
@@ -177,11 +178,14 @@ public final class Shrinker {
             steps.keySet().removeIf(name -> !recorder.hasDecided(name));
             SortedMap<MessageName, Fate> fates = new TreeMap<>(scenario.fates());
             fates.keySet().removeIf(name -> !recorder.hasDecided(name));
-            List<Strike> strikes = new ArrayList<>(scenario.strikes());
-            strikes.removeIf(strike -> strike.atNanos() > endNanos);
-            List<Errand> errands = new ArrayList<>(scenario.errands());
-            errands.removeIf(errand -> errand.atNanos() > endNanos);
-            return scenario.with(strikes).withErrands(errands).withSteps(steps).withFates(fates);
+            List<ScheduledFault> scheduledFaults = new ArrayList<>(scenario.scheduledFaults());
+            scheduledFaults.removeIf(scheduled -> scheduled.atNanos() > endNanos);
+            List<AdminAction> adminActions = new ArrayList<>(scenario.adminActions());
+            adminActions.removeIf(adminAction -> adminAction.atNanos() > endNanos);
+            return scenario.with(scheduledFaults)
+                    .withAdminActions(adminActions)
+                    .withSteps(steps)
+                    .withFates(fates);
         }
 
         /** Finds the mildest network profile and the fewest explicit message fates that still fail. */
@@ -189,9 +193,15 @@ public final class Shrinker {
             if (best.fates().isEmpty()) {
                 return;
             }
-            Plan fair = Options.of(best.plan()).with(Weather.FAIR).plan();
-            Weather even =
-                    new Weather(weather.leastDelayNanos(), weather.mostDelayNanos(), weather.inOrder(), 0, 0, 0, 0);
+            Plan fair = Options.of(best.plan()).with(NetworkProfile.FAIR).plan();
+            NetworkProfile even = new NetworkProfile(
+                    networkProfile.leastDelayNanos(),
+                    networkProfile.mostDelayNanos(),
+                    networkProfile.inOrder(),
+                    0,
+                    0,
+                    0,
+                    0);
             Plan calm = Options.of(best.plan()).with(even).plan();
             boolean done = attempt(best.with(fair).withFates(new TreeMap<>()))
                     || attempt(best.with(calm).withFates(new TreeMap<>()))
@@ -202,11 +212,11 @@ public final class Shrinker {
         }
 
         private List<MessageName> troubled() {
-            return named(this::isTrouble);
+            return named(this::isDiskFault);
         }
 
         private List<MessageName> ordinary() {
-            return named(fate -> !isTrouble(fate));
+            return named(fate -> !isDiskFault(fate));
         }
 
         private List<MessageName> named(Predicate<Fate> which) {
@@ -219,8 +229,8 @@ public final class Shrinker {
             return names;
         }
 
-        private boolean isTrouble(Fate fate) {
-            return fate.lost() || fate.isRepeated() || fate.delayNanos() > weather.mostDelayNanos();
+        private boolean isDiskFault(Fate fate) {
+            return fate.lost() || fate.isRepeated() || fate.delayNanos() > networkProfile.mostDelayNanos();
         }
 
         private Scenario withSteps(List<StepName> names) {
@@ -242,7 +252,7 @@ public final class Shrinker {
          */
         private void shorten() {
             long shortest = 0;
-            long chaos = best.plan().tempo().chaosNanos();
+            long chaos = best.plan().timing().chaosNanos();
             if (result.simulatedNanos() < chaos) {
                 attempt(withChaos(result.simulatedNanos() + LEAST_CHAOS_NANOS));
                 return;
@@ -268,7 +278,7 @@ public final class Shrinker {
             Options defaults = Options.of(best.plan()).with(Options.usual());
             attempt(best.with(defaults.plan()));
             Set<Fault> left = EnumSet.noneOf(Fault.class);
-            best.strikes().forEach(strike -> left.add(strike.fault()));
+            best.scheduledFaults().forEach(scheduled -> left.add(scheduled.fault()));
             if (!left.equals(best.plan().faults())) {
                 attempt(best.with(best.plan().with(left)));
             }

@@ -70,7 +70,7 @@ public final class Sweep {
     private final Request request;
     private final Engine engine;
     private final Listener listener;
-    private final Sums sums;
+    private final SweepTotals sums;
     private final AtomicLong handedOut = new AtomicLong();
     private final AtomicReference<Throwable> broken = new AtomicReference<>();
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -86,7 +86,7 @@ public final class Sweep {
         this.request = request;
         this.engine = engine;
         this.listener = listener;
-        sums = new Sums(request, listener);
+        sums = new SweepTotals(request, listener);
     }
 
     /** Runs the seeds, and returns when all are done or the sweep stops early. */
@@ -139,12 +139,12 @@ public final class Sweep {
         return sums.isOver() || broken.get() != null || System.nanoTime() - begun >= request.mostNanos();
     }
 
-    private Sums.Outcome outcome(long seed) {
+    private SweepTotals.Outcome outcome(long seed) {
         ClusterRun.Result result;
         try {
             result = engine.run(seed);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return Sums.Outcome.escaped(
+            return SweepTotals.Outcome.escaped(
                     new Failure(Plan.of(seed), 0, 0, new Violation("A1", "uncaught exception in the run: " + e, e)));
         }
         Optional<Failure> failure = result.violation().map(found -> failure(result, found));
@@ -154,7 +154,7 @@ public final class Sweep {
                 failure = Optional.of(failure(result, new Violation("A2", unlike(result, again))));
             }
         }
-        return new Sums.Outcome(Optional.of(result), failure);
+        return new SweepTotals.Outcome(Optional.of(result), failure);
     }
 
     private static Failure failure(ClusterRun.Result result, Violation violation) {

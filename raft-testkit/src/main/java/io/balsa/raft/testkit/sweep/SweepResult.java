@@ -27,10 +27,10 @@ public record SweepResult(
      * @param simulatedNanos the virtual time
      * @param events the events executed
      * @param operations the client operations completed, with any outcome
-     * @param strikes the scheduled faults that hit a server
+     * @param scheduledFaults the scheduled faults that hit a server
      * @param crashes the process and machine crashes
      */
-    public record Volume(long simulatedNanos, long events, long operations, long strikes, long crashes) {
+    public record Volume(long simulatedNanos, long events, long operations, long scheduledFaults, long crashes) {
 
         /** Completed client operations per simulated second. */
         public double operationsPerSecond() {
@@ -110,7 +110,7 @@ public record SweepResult(
                 speedOfCore(),
                 volume.operationsPerSecond(),
                 perSecond(volume.events, wallNanos),
-                volume.strikes,
+                volume.scheduledFaults,
                 coverage.of(Counter.ELECTIONS_WON),
                 volume.crashes,
                 coverage.of(Counter.SNAPSHOTS_TAKEN),

@@ -33,8 +33,8 @@ public record Application<M extends StateMachine>(
     }
 
     /** Returns a copy with this command formatter. */
-    public Application<M> withDescribe(Function<byte[], String> inOtherWords) {
-        return new Application<>(machines, commands, queries, inOtherWords, state);
+    public Application<M> withDescribe(Function<byte[], String> formatter) {
+        return new Application<>(machines, commands, queries, formatter, state);
     }
 
     /** Returns a copy that compares states. */
@@ -43,11 +43,11 @@ public record Application<M extends StateMachine>(
     }
 
     /** Formats a command. A failure of the user's formatter must not hide the violation being reported. */
-    String inWords(byte[] command) {
+    String format(byte[] command) {
         try {
             return describe.apply(command.clone());
         } catch (RuntimeException e) {
-            return Words.of(command) + " (describe threw " + e + ")";
+            return ByteFormat.of(command) + " (describe threw " + e + ")";
         }
     }
 }

@@ -38,7 +38,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
     }
 
     private final int server;
-    private final int life;
+    private final int incarnation;
     private final M machine;
     private final Judge<M> judge;
     private final Resources resources;
@@ -47,9 +47,9 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
     private byte[] lastResult = new byte[0];
     private byte[] copyOfLastResult = new byte[0];
 
-    CheckedMachine(int server, int life, M machine, Judge<M> judge, Resources resources) {
+    CheckedMachine(int server, int incarnation, M machine, Judge<M> judge, Resources resources) {
         this.server = server;
-        this.life = life;
+        this.incarnation = incarnation;
         this.machine = machine;
         this.judge = judge;
         this.resources = resources;
@@ -178,7 +178,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
 
     @Override
     public String toString() {
-        return "server " + server + (life == 1 ? "" : " in incarnation " + life)
+        return "server " + server + (incarnation == 1 ? "" : " in incarnation " + incarnation)
                 + (restored ? ", restored from a snapshot," : "");
     }
 }

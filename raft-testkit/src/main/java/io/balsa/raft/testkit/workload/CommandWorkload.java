@@ -44,7 +44,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private final History history = new History();
     private final Verdicts<M> verdicts;
     private final Judge<M> judge = new Listener();
-    private final Map<Integer, Integer> lives = new TreeMap<>(); // by server
+    private final Map<Integer, Integer> incarnations = new TreeMap<>(); // by server
     private final List<Read<M>> reads = new ArrayList<>();
     private Optional<Held> held = Optional.empty();
 
@@ -60,7 +60,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         this.maxCommandBytes = maxCommandBytes;
         this.reader = reader;
         machines = new Machines<>(application, resources);
-        ledger = new Ledger(application::inWords);
+        ledger = new Ledger(application::format);
         verdicts = new Verdicts<>(application, machines, history);
     }
 
@@ -78,7 +78,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     @Override
     public StateMachine machine(int server) {
-        return new CheckedMachine<>(server, lives.merge(server, 1, Integer::sum), machines.make(), judge, resources);
+        return new CheckedMachine<>(
+                server, incarnations.merge(server, 1, Integer::sum), machines.make(), judge, resources);
     }
 
     private final class Listener implements Judge<M> {
@@ -87,7 +88,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         public byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply) {
             String who = machine.toString();
             reader.ifPresent(told -> told.accept(
-                    who, "applies " + command.index() + ", " + application.inWords(command.data()) + ": " + reply));
+                    who, "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
             Optional<History.Entry> known = history.at(command.index());
             if (known.isPresent()) {
                 if (!known.get().reply().equals(reply)) {
@@ -104,7 +105,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 return reply.result();
             }
             history.add(entry);
-            ledger.look(() -> ledger.onApplied(machine.server(), command, reply.result()));
+            ledger.check(() -> ledger.onApplied(machine.server(), command, reply.result()));
             return reply.result();
         }
 
@@ -121,11 +122,11 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         @Override
         public void onRestored(CheckedMachine<M> machine) {
             reader.ifPresent(told -> told.accept(machine.toString(), "begins after " + machine.lastIndex()));
-            ledger.look(() -> verdicts.requireRestored(machine));
+            ledger.check(() -> verdicts.requireRestored(machine));
         }
 
         private void fail(Supplier<Violation> found) {
-            ledger.look(() -> {
+            ledger.check(() -> {
                 throw found.get();
             });
         }
@@ -148,8 +149,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             throw verdicts.onDifferentStates(
                     other.index,
                     one.restored || other.restored,
-                    one.who + " holds " + Machines.inWords(one.state) + " and " + other.who + " "
-                            + Machines.inWords(other.state));
+                    one.who + " holds " + Machines.format(one.state) + " and " + other.who + " "
+                            + Machines.format(other.state));
         }
     }
 
@@ -174,7 +175,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     @Override
-    public void crowd(Call call) {
+    public void flood(Call call) {
         for (int i = 40 + call.chance().nextInt(120); i > 0; i--) {
             propose(call.without());
         }
@@ -225,7 +226,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         long begun = ledger.propose(command);
         var unused = call.node()
                 .propose(command.clone())
-                .handle(ledger.looking((Applied done, @Nullable Throwable failure) -> {
+                .handle(ledger.checking((Applied done, @Nullable Throwable failure) -> {
                     if (failure != null) {
                         ledger.onFailed(command, failure);
                     } else {
@@ -243,7 +244,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         long begun = ledger.begin();
         var unused = call.node()
                 .read(policy, () -> see(query, machine))
-                .handle(ledger.looking((Seen seen, @Nullable Throwable failure) -> {
+                .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
                     if (failure == null) {
                         reads.add(new Read<>(machine.toString(), query, seen));
                         count(isLocal, leads);
@@ -348,15 +349,15 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             if (read.seen.hash != hash(read.seen.value)) {
                 throw UserFault.of(
                         Kind.OPTION,
-                        "a query result changed later, and is now " + Machines.inWords(read.seen.value)
+                        "a query result changed later, and is now " + Machines.format(read.seen.value)
                                 + ": return a copy of mutable state");
             }
             if (!Objects.deepEquals(expected, read.seen.value)) {
                 throw verdicts.onDifferentRead(
                         read.seen.index,
-                        "a query returned " + Machines.inWords(read.seen.value) + " on " + read.who
+                        "a query returned " + Machines.format(read.seen.value) + " on " + read.who
                                 + ", which had applied commands up to index " + read.seen.index
-                                + ", and returns " + Machines.inWords(expected)
+                                + ", and returns " + Machines.format(expected)
                                 + " on a new state machine to which the same commands were applied");
             }
         }

@@ -36,31 +36,31 @@ public final class Ledger {
         private int perhaps; // pending, or with an unknown outcome
     }
 
-    private final Function<byte[], String> inWords;
+    private final Function<byte[], String> format;
     private final List<@Nullable Entry> entries = new ArrayList<>(); // by index, from 1
     private final Map<ByteBuffer, Tally> tallies = new LinkedHashMap<>();
     private final Answers answers = new Answers();
-    private Consumer<Supplier<String>> story = what -> {};
+    private Consumer<Supplier<String>> trace = what -> {};
     private Optional<Violation> violation = Optional.empty();
     private long highestSeen; // by a client whose operation has returned
 
     /**
      * Creates an empty ledger.
      *
-     * @param inWords formats a command for messages
+     * @param format formats a command for messages
      */
-    public Ledger(Function<byte[], String> inWords) {
-        this.inWords = inWords;
+    public Ledger(Function<byte[], String> format) {
+        this.format = format;
     }
 
     /** Sets the receiver of trace lines about client requests and results. */
-    public void tellTo(Consumer<Supplier<String>> reader) {
-        story = reader;
+    public void traceTo(Consumer<Supplier<String>> reader) {
+        trace = reader;
     }
 
     /** Adds a line to the trace. */
-    void tell(Supplier<String> what) {
-        story.accept(what);
+    void log(Supplier<String> what) {
+        trace.accept(what);
     }
 
     /** The counts of client outcomes. */
@@ -74,7 +74,7 @@ public final class Ledger {
     }
 
     /** Runs a check of a client's result, and stores any violation. */
-    public void look(Runnable answer) {
+    public void check(Runnable answer) {
         try {
             answer.run();
         } catch (Violation found) {
@@ -84,10 +84,10 @@ public final class Ledger {
         }
     }
 
-    /** {@link #look} as a future's handler. Unlike {@code whenComplete}, that builds no second exception for each failure. */
-    <T> BiFunction<T, @Nullable Throwable, Boolean> looking(BiConsumer<T, @Nullable Throwable> answer) {
+    /** {@link #check} as a future's handler. Unlike {@code whenComplete}, that builds no second exception for each failure. */
+    <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> answer) {
         return (result, failure) -> {
-            look(() -> answer.accept(result, failure));
+            check(() -> answer.accept(result, failure));
             return failure == null;
         };
     }
@@ -122,9 +122,9 @@ public final class Ledger {
         if (!known.result.equals(ByteBuffer.wrap(result))) {
             throw new Divergence(
                     command.index(),
-                    inWords.apply(command.data()),
-                    "server " + known.server + " returned " + Words.of(bytes(known.result)) + ", server " + server + " "
-                            + Words.of(result));
+                    format.apply(command.data()),
+                    "server " + known.server + " returned " + ByteFormat.of(bytes(known.result)) + ", server " + server
+                            + " " + ByteFormat.of(result));
         }
         return false;
     }
@@ -149,15 +149,15 @@ public final class Ledger {
     /** Records a proposal. The array must not be modified afterwards. */
     public long propose(byte[] command) {
         tally(command).perhaps++;
-        story.accept(() -> "propose " + inWords.apply(command));
+        trace.accept(() -> "propose " + format.apply(command));
         return begin();
     }
 
     /** A command was acknowledged. */
     public void onAcknowledged(long begun, byte[] command, Applied done) {
         answers.count(Answers.Kind.ACKNOWLEDGED);
-        story.accept(() -> inWords.apply(command) + " is acknowledged at " + done.index() + ", with the result "
-                + Words.of(done.result()));
+        trace.accept(() -> format.apply(command) + " is acknowledged at " + done.index() + ", with the result "
+                + ByteFormat.of(done.result()));
         Tally tally = tally(command);
         tally.perhaps--;
         tally.acknowledged++;
@@ -165,16 +165,16 @@ public final class Ledger {
         if (entry == null || !entry.command.equals(ByteBuffer.wrap(command))) {
             throw new Violation(
                     "R6",
-                    inWords.apply(command) + " was acknowledged at " + done.index() + ", where "
-                            + (entry == null ? "nothing" : inWords.apply(bytes(entry.command))) + " was applied");
+                    format.apply(command) + " was acknowledged at " + done.index() + ", where "
+                            + (entry == null ? "nothing" : format.apply(bytes(entry.command))) + " was applied");
         }
         if (!entry.result.equals(ByteBuffer.wrap(done.result()))) {
-            throw new Violation("R6", inWords.apply(command) + " got the result of another command");
+            throw new Violation("R6", format.apply(command) + " got the result of another command");
         }
         if (done.index() <= begun) {
             throw new Violation(
                     "R1",
-                    inWords.apply(command) + " took effect at " + done.index() + " after " + begun + " had been seen");
+                    format.apply(command) + " took effect at " + done.index() + " after " + begun + " had been seen");
         }
         highestSeen = Math.max(highestSeen, done.index());
     }
@@ -182,7 +182,7 @@ public final class Ledger {
     /** A linearizable read has returned what the state machine held after it had applied everything up to an index. */
     public void onRead(long begun, long index) {
         answers.count(Answers.Kind.READ);
-        story.accept(() -> "a read sees the state at " + index);
+        trace.accept(() -> "a read sees the state at " + index);
         if (index < begun) {
             throw new Violation("R1", "a read saw the state at " + index + " after " + begun + " had been seen");
         }
@@ -191,7 +191,7 @@ public final class Ledger {
 
     /** A command failed. */
     public void onFailed(byte[] command, Throwable failure) {
-        story.accept(() -> inWords.apply(command) + " fails: " + failure.getMessage());
+        trace.accept(() -> format.apply(command) + " fails: " + failure.getMessage());
         requireAnswer(failure);
         if (outcomeOf(failure) == Outcome.UNKNOWN) {
             answers.count(Answers.Kind.UNKNOWN);
@@ -226,7 +226,7 @@ public final class Ledger {
             if (tally.applied < tally.acknowledged || tally.applied > tally.acknowledged + tally.perhaps) {
                 throw new Violation(
                         "R6",
-                        inWords.apply(bytes(command)) + " was applied " + tally.applied + " times, acknowledged "
+                        format.apply(bytes(command)) + " was applied " + tally.applied + " times, acknowledged "
                                 + tally.acknowledged + " times, and had an unknown outcome " + tally.perhaps
                                 + " times");
             }

@@ -73,8 +73,8 @@ final class Machines<M extends StateMachine> {
     }
 
     /** Formats a state or a query result. */
-    static String inWords(Object value) {
-        String words = value instanceof byte[] bytes ? Words.of(bytes) : String.valueOf(value);
+    static String format(Object value) {
+        String words = value instanceof byte[] bytes ? ByteFormat.of(bytes) : String.valueOf(value);
         return words.length() <= 200 ? words : words.substring(0, 200) + "…";
     }
 }

@@ -51,7 +51,7 @@ public final class RegisterWorkload implements Workload {
         }
     }
 
-    private final Ledger ledger = new Ledger(Words::of);
+    private final Ledger ledger = new Ledger(ByteFormat::of);
     private final Map<String, List<Written>> written = new TreeMap<>();
     private final RegisterHistory history = new RegisterHistory();
     private final boolean searched;
@@ -71,7 +71,7 @@ public final class RegisterWorkload implements Workload {
         searched = Draws.stream(plan.seed(), "history").nextInt(SEARCHED_SEEDS) == 0;
         leases = plan.config().leaseReads();
         paddingBytes = plan.sizes().paddingBytes();
-        sessionPercent = plan.tempo().sessionPercent();
+        sessionPercent = plan.timing().sessionPercent();
         largeShare = plan.config().maxBatchBytes() < 4 * LARGE ? 0.5 : 0.05;
     }
 
@@ -96,7 +96,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     private void onFirstApplied(Registers registers, Command command) {
-        String key = Words.wordOf(command.data(), 1);
+        String key = ByteFormat.wordOf(command.data(), 1);
         if (key.equals(UNUSED_KEY)) {
             return;
         }
@@ -109,8 +109,9 @@ public final class RegisterWorkload implements Workload {
     private static RegisterModel.Output outputOf(Registers registers, Command command) {
         boolean cas = command.data()[0] == 'c';
         return cas
-                ? new RegisterModel.Swapped(
-                        registers.get(Words.wordOf(command.data(), 1)).equals(Words.wordOf(command.data(), 3)))
+                ? new RegisterModel.Swapped(registers
+                        .get(ByteFormat.wordOf(command.data(), 1))
+                        .equals(ByteFormat.wordOf(command.data(), 3)))
                 : new RegisterModel.Done();
     }
 
@@ -184,7 +185,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public void crowd(Call call) {
+    public void flood(Call call) {
         write(call, call.chance(), 40 + call.chance().nextInt(120));
     }
 
@@ -215,7 +216,7 @@ public final class RegisterWorkload implements Workload {
 
     private void command(Call call, String key, String value, byte[] command, long id) {
         history.isCommand(id, command);
-        Asked asked = new Asked(call.client(), key, value, command, ledger.propose(command), id);
+        PendingCommand asked = new PendingCommand(call.client(), key, value, command, ledger.propose(command), id);
         if (sessionPercent > 0
                 && call.chance().nextInt(100) < sessionPercent
                 && sessionOf(call).isOpen()) {
@@ -225,7 +226,7 @@ public final class RegisterWorkload implements Workload {
         SessionClient.Listener outcomes = outcomes(call.clock());
         var unused = call.node()
                 .propose(command.clone())
-                .handle(ledger.looking((Applied done, @Nullable Throwable failure) -> {
+                .handle(ledger.checking((Applied done, @Nullable Throwable failure) -> {
                     if (failure != null) {
                         outcomes.onFailed(asked, failure);
                     } else {
@@ -238,24 +239,24 @@ public final class RegisterWorkload implements Workload {
     private SessionClient.Listener outcomes(LongSupplier clock) {
         return new SessionClient.Listener() {
             @Override
-            public void onDone(Asked asked, Applied done) {
+            public void onDone(PendingCommand asked, Applied done) {
                 RegisterWorkload.this.onDone(asked, done, clock.getAsLong());
             }
 
             @Override
-            public void onFailed(Asked asked, Throwable failure) {
+            public void onFailed(PendingCommand asked, Throwable failure) {
                 ledger.onFailed(asked.command(), failure);
                 history.failed(asked.history(), Ledger.outcomeOf(failure), clock.getAsLong());
             }
 
             @Override
-            public void onOpen(Asked asked, Throwable failure) {
+            public void onOpen(PendingCommand asked, Throwable failure) {
                 onFailed(asked, failure); // this outcome stands unless the client learns more
             }
         };
     }
 
-    private void onDone(Asked asked, Applied done, long nowNanos) {
+    private void onDone(PendingCommand asked, Applied done, long nowNanos) {
         ledger.onAcknowledged(asked.begun(), asked.command(), done);
         boolean cas = asked.isCas();
         boolean swapped = Registers.isDone(done.result());
@@ -276,7 +277,7 @@ public final class RegisterWorkload implements Workload {
         long id = history.get(call.client(), key, call.nowNanos());
         // Without leases, a lease read is served like any linearizable read.
         ReadPolicy policy = call.chance().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
-        var unused = query(call, policy, 0, key).handle(ledger.looking((Seen seen, @Nullable Throwable failure) -> {
+        var unused = query(call, policy, 0, key).handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireAnswer(failure);
                 ledger.answers().count(Kind.READ_REFUSED);
@@ -330,7 +331,7 @@ public final class RegisterWorkload implements Workload {
 
     private void readLocally(Call call, String key, long least) {
         var unused = query(call, ReadPolicy.LOCAL, least, key)
-                .handle(ledger.looking((Seen seen, @Nullable Throwable failure) -> {
+                .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
                     if (failure == null) {
                         ledger.answers().count(Kind.READ_LOCALLY);
                         if (seen.index < least) {
@@ -352,7 +353,7 @@ public final class RegisterWorkload implements Workload {
         long least = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.begin();
         CompletableFuture<?> waiting =
                 own ? call.node().awaitApplied(least) : call.node().barrier();
-        var unused = waiting.handle(ledger.looking((Object done, @Nullable Throwable failure) -> {
+        var unused = waiting.handle(ledger.checking((Object done, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireAnswer(failure);
                 ledger.answers().count(Kind.READ_REFUSED);

@@ -78,8 +78,8 @@ final class Replay<M extends StateMachine> {
                         entry,
                         true,
                         "of two new state machines to which the same commands were applied, one holds "
-                                + Machines.inWords(first.get()) + " and the other "
-                                + Machines.inWords(other.orElseThrow())));
+                                + Machines.format(first.get()) + " and the other "
+                                + Machines.format(other.orElseThrow())));
             }
         }
         return Optional.empty();

@@ -92,6 +92,6 @@ final class Reply {
 
     @Override
     public String toString() {
-        return isResult() ? "returned " + Words.of(result) : failure;
+        return isResult() ? "returned " + ByteFormat.of(result) : failure;
     }
 }

@@ -30,19 +30,19 @@ final class SessionClient {
     interface Listener {
 
         /** The command was applied. */
-        void onDone(Asked asked, Applied done);
+        void onDone(PendingCommand asked, Applied done);
 
         /** The command was not applied, or its outcome will never be known. */
-        void onFailed(Asked asked, Throwable failure);
+        void onFailed(PendingCommand asked, Throwable failure);
 
         /** The outcome is not known yet; the client will retry. */
-        void onOpen(Asked asked, Throwable failure);
+        void onOpen(PendingCommand asked, Throwable failure);
     }
 
     /** A session as one process holds it. */
-    private record Held(RaftSession session, SessionLine line, SortedMap<Long, Asked> open) {
+    private record Held(RaftSession session, ClientChannel line, SortedMap<Long, PendingCommand> open) {
 
-        Asked asked(long sequence) {
+        PendingCommand asked(long sequence) {
             return Objects.requireNonNull(open.get(sequence));
         }
     }
@@ -50,9 +50,9 @@ final class SessionClient {
     private final Ledger ledger;
     private final SessionWatch watch;
     private final Listener listener;
-    private Optional<SessionLine> opening = Optional.empty();
+    private Optional<ClientChannel> opening = Optional.empty();
     private Optional<Held> held = Optional.empty();
-    private final List<SessionLine> left = new ArrayList<>(); // of ended sessions that still have pending requests
+    private final List<ClientChannel> left = new ArrayList<>(); // of ended sessions that still have pending requests
 
     SessionClient(Ledger ledger, SessionWatch watch, Listener listener) {
         this.ledger = ledger;
@@ -94,9 +94,9 @@ final class SessionClient {
 
     /** Abandons all pending requests. */
     void hangUp() {
-        opening.ifPresent(SessionLine::hangUp);
+        opening.ifPresent(ClientChannel::hangUp);
         held.ifPresent(its -> its.line.hangUp());
-        left.forEach(SessionLine::hangUp);
+        left.forEach(ClientChannel::hangUp);
     }
 
     private void leave(Held its) {
@@ -109,8 +109,8 @@ final class SessionClient {
         if (!its.open.isEmpty() && chance.chance(0.7)) {
             List<Long> numbers = List.copyOf(its.open.keySet());
             long sequence = numbers.get(chance.nextInt(numbers.size()));
-            Asked asked = its.asked(sequence);
-            ledger.tell(() -> "client " + call.client() + " asks again for " + Words.of(asked.command()));
+            PendingCommand asked = its.asked(sequence);
+            ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(asked.command()));
             await(its, sequence, its.session.resolve(sequence), call);
             return true;
         }
@@ -128,16 +128,16 @@ final class SessionClient {
 
     private boolean open(Call call) {
         Draws chance = call.chance();
-        SessionLine line = new SessionLine(ledger, call);
+        ClientChannel line = new ClientChannel(ledger, call);
         opening = Optional.of(line);
         // Some sessions are short enough to expire while their client is waiting.
         long entries = chance.chance(0.4) ? chance.logUniform(5, 100) : chance.logUniform(500, 100_000);
         int attempts = chance.nextBoolean() ? 1 : 2 + chance.nextInt(3);
         var unused = RaftSession.open(line, entries, atOnce(attempts))
-                .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.look(() -> {
+                .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.check(() -> {
                     opening = Optional.empty();
                     if (failure == null) {
-                        ledger.tell(() -> "client " + call.client() + " has session " + session.id() + " for " + entries
+                        ledger.log(() -> "client " + call.client() + " has session " + session.id() + " for " + entries
                                 + " entries");
                         watch.onOpened(session.id());
                         held = Optional.of(new Held(session, line, new TreeMap<>()));
@@ -153,11 +153,11 @@ final class SessionClient {
     private static SessionRetry atOnce(int attempts) {
         SessionRetry retry = SessionRetry.times(attempts);
         return (channel, made, failure) ->
-                failure instanceof SessionLine.NoAnswer ? Optional.empty() : retry.after(channel, made, failure);
+                failure instanceof ClientChannel.NoAnswer ? Optional.empty() : retry.after(channel, made, failure);
     }
 
     /** Proposes a command in the session. */
-    void propose(Asked asked, Call call) {
+    void propose(PendingCommand asked, Call call) {
         Held its = held.orElseThrow();
         watch.onProposed(asked.command());
         boolean waits = !call.chance().chance(0.1);
@@ -170,7 +170,7 @@ final class SessionClient {
     }
 
     private void await(Held its, long sequence, CompletableFuture<Applied> answer, Call call) {
-        var unused = answer.whenComplete((Applied done, @Nullable Throwable failure) -> ledger.look(() -> {
+        var unused = answer.whenComplete((Applied done, @Nullable Throwable failure) -> ledger.check(() -> {
             if (!its.line.isGone() && its.open.containsKey(sequence)) {
                 conclude(its, sequence, done, failure);
             }
@@ -179,7 +179,7 @@ final class SessionClient {
     }
 
     private void conclude(Held its, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
-        Asked asked = its.asked(sequence);
+        PendingCommand asked = its.asked(sequence);
         if (failure instanceof UnresolvedCommandException) {
             listener.onOpen(asked, failure);
             return;
@@ -196,13 +196,13 @@ final class SessionClient {
     /** Drops an expired session. Its unknown outcomes stay unknown. */
     private void dropIfExpired(Held its, Throwable failure) {
         if (failure instanceof SessionExpiredException && held.equals(Optional.of(its))) {
-            ledger.tell(() -> "session " + its.session.id() + " has expired");
+            ledger.log(() -> "session " + its.session.id() + " has expired");
             leave(its);
         }
     }
 
     private void settle(Held its, CompletableFuture<Void> answer, Call call) {
-        var unused = answer.whenComplete((Void done, @Nullable Throwable failure) -> ledger.look(() -> {
+        var unused = answer.whenComplete((Void done, @Nullable Throwable failure) -> ledger.check(() -> {
             if (failure != null) {
                 requireAnswer(failure);
                 dropIfExpired(its, failure);
@@ -221,7 +221,7 @@ final class SessionClient {
                             + " as unresolved, but the client is waiting for " + its.open.keySet());
         }
         its.line.end();
-        SessionLine line = new SessionLine(ledger, call);
+        ClientChannel line = new ClientChannel(ledger, call);
         RaftSession again = RaftSession.resume(
                 line, its.session.id(), its.session.nextSequence(), unresolved, SessionRetry.never());
         held = Optional.of(new Held(again, line, new TreeMap<>(its.open)));
@@ -248,7 +248,7 @@ final class SessionClient {
         var unused = call.node()
                 .sessions()
                 .propose(request.clone())
-                .whenComplete((byte[] answer, @Nullable Throwable failure) -> ledger.look(() -> {
+                .whenComplete((byte[] answer, @Nullable Throwable failure) -> ledger.check(() -> {
                     if (failure == null) {
                         judge.accept(SessionAnswer.decode(answer));
                     } else {
@@ -258,7 +258,7 @@ final class SessionClient {
     }
 
     private static void requireAnswer(Throwable failure) {
-        if (!(failure instanceof SessionLine.NoAnswer)) {
+        if (!(failure instanceof ClientChannel.NoAnswer)) {
             Ledger.requireAnswer(failure);
         }
     }

@@ -51,7 +51,7 @@ final class SessionWatch {
     }
 
     private static String describe(Command command) {
-        return Words.of(command.data()) + ", at " + command.index();
+        return ByteFormat.of(command.data()) + ", at " + command.index();
     }
 
     /** Checks the reply to a late duplicate: it must not be executed again or get a different result. */

@@ -24,11 +24,11 @@ final class Verdicts<M extends StateMachine> {
     }
 
     private UserFault at(Kind kind, History.Entry entry, String what) {
-        return UserFault.at(kind, entry.index(), application.inWords(entry.data()), what);
+        return UserFault.at(kind, entry.index(), application.format(entry.data()), what);
     }
 
     private String place(History.Entry entry) {
-        return "index " + entry.index() + ", command " + application.inWords(entry.data());
+        return "index " + entry.index() + ", command " + application.format(entry.data());
     }
 
     /** A command returned a different result than before. */
@@ -125,9 +125,9 @@ final class Verdicts<M extends StateMachine> {
             throw onDifferentStates(
                     machine.lastIndex(),
                     true,
-                    machine + " holds " + Machines.inWords(state.get())
+                    machine + " holds " + Machines.format(state.get())
                             + ", and a new state machine to which the same commands were applied "
-                            + Machines.inWords(expected));
+                            + Machines.format(expected));
         }
     }
 }

@@ -12,7 +12,7 @@ public interface Workload {
     void operate(Call call);
 
     /** Sends many operations without waiting. They may never get beyond this server. */
-    void crowd(Call call);
+    void flood(Call call);
 
     /** Abandons pending requests, since a session may still be waiting for a server that it no longer uses. */
     default void hangUp() {}

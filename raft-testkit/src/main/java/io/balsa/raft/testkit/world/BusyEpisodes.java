@@ -140,7 +140,7 @@ final class BusyEpisodes {
             if (!host.isUp()) {
                 host.start();
             } else if (draws.chance(faultRate)) {
-                strike(host, group);
+                scheduled(host, group);
             } else {
                 for (int burst = 1 + draws.nextInt(4); burst > 0; burst--) {
                     host.replica(group).ifPresent(draws.chance(0.7) ? group::startWrite : group::startRead);
@@ -150,7 +150,7 @@ final class BusyEpisodes {
         }
     }
 
-    private void strike(SimulatedHost host, SimulatedGroup group) {
+    private void scheduled(SimulatedHost host, SimulatedGroup group) {
         switch (draws.nextInt(17)) {
             case 0 -> host.crash();
             case 1, 2 -> host.faults.cutPowerAfter((int) draws.logUniform(1, 60));
@@ -160,7 +160,7 @@ final class BusyEpisodes {
             case 6 -> cluster.hosts.forEach(peer -> cluster.links.cut(host, peer));
             case 7 -> cluster.links.reconnect();
             case 8 -> host.replica(group).ifPresent(SimulatedReplica::fail);
-            case 9 -> cluster.network.bury(cluster.pick(cluster.hosts).number, host.member.id());
+            case 9 -> cluster.network.reportGone(cluster.pick(cluster.hosts).number, host.member.id());
             case 10 -> {
                 var unused = host.runtime().balanceLeaders();
             }

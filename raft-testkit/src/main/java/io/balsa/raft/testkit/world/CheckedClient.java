@@ -40,7 +40,7 @@ final class CheckedClient {
     }
 
     private CompletableFuture<?> propose(SimulatedGroup group, long command) {
-        cluster.world.tell(this, () -> "proposes command " + command + " to " + group);
+        cluster.world.log(this, () -> "proposes command " + command + " to " + group);
         CompletableFuture<Applied> result = client.propose(
                 group.id, ByteBuffer.allocate(Long.BYTES).putLong(command).array());
         group.checkWrite(command, result);
@@ -79,7 +79,7 @@ final class CheckedClient {
         var unused = result.whenComplete((value, failure) -> {
             pending--;
             lastProblem = failure == null ? lastProblem : failure.toString();
-            cluster.world.tell(this, () -> request + (failure == null ? " succeeded" : " failed: " + failure));
+            cluster.world.log(this, () -> request + (failure == null ? " succeeded" : " failed: " + failure));
         });
         return result;
     }
@@ -89,7 +89,7 @@ final class CheckedClient {
     }
 
     void kill() {
-        cluster.world.tell(this, () -> "is killed");
+        cluster.world.log(this, () -> "is killed");
         if (pending > 0) {
             cluster.coverage.count(HostCounter.CLIENTS_KILLED_IN_FLIGHT);
         }

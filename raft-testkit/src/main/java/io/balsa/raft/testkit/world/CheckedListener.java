@@ -25,7 +25,7 @@ final class CheckedListener implements LeadershipListener {
 
     @Override
     public void leadershipGained(long term) {
-        cluster.world.tell(replica, () -> "reports that it gained term " + term);
+        cluster.world.log(replica, () -> "reports that it gained term " + term);
         cluster.coverage.count(HostCounter.LEADERSHIPS_GAINED);
         require(!removed, "gains term " + term + " after its removal");
         require(heldTerm == NONE, "gains term " + term + " before it has lost term " + heldTerm);
@@ -37,7 +37,7 @@ final class CheckedListener implements LeadershipListener {
 
     @Override
     public void leadershipLost(long term) {
-        cluster.world.tell(replica, () -> "reports that it lost term " + term);
+        cluster.world.log(replica, () -> "reports that it lost term " + term);
         cluster.coverage.count(replica.isRunning() ? HostCounter.LEADERSHIPS_LOST : HostCounter.LOSSES_AFTER_STOP);
         require(term == heldTerm && term != NONE, "loses term " + term + ", but had gained term " + heldTerm);
         heldTerm = NONE;

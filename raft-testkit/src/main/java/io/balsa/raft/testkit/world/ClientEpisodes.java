@@ -92,7 +92,7 @@ final class ClientEpisodes {
         clients.insist("L2", "without faults", demands);
 
         SimulatedHost victim = group.awaitLeader(group.hosts).host;
-        cluster.world.tell(victim, () -> "is silent");
+        cluster.world.log(victim, () -> "is silent");
         cluster.clientLinks.cut(victim);
         if (draws.nextBoolean()) {
             victim.crash();

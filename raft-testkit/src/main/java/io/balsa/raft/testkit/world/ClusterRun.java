@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * One run of a simulated cluster: a chaos phase with faults, then the {@link Peace}, in which first a quorum and then
+ * One run of a simulated cluster: a chaos phase with faults, then the {@link LivenessPhase}, in which first a quorum and then
  * the whole cluster must make progress.
  */
 public final class ClusterRun {
@@ -32,7 +32,7 @@ public final class ClusterRun {
      * @param events the number of events executed
      * @param simulatedNanos the duration in virtual time
      * @param committed the index of the last committed entry
-     * @param strikes the number of scheduled faults that hit a server
+     * @param scheduledFaults the number of scheduled faults that hit a server
      * @param crashes the number of process and machine crashes
      * @param violation the violation found, if any
      */
@@ -42,29 +42,29 @@ public final class ClusterRun {
             long events,
             long simulatedNanos,
             long committed,
-            int strikes,
+            int scheduledFaults,
             int crashes,
             Answers answers,
             Coverage coverage,
             Optional<Violation> violation) {}
 
-    private static final int LOOK_EVERY = 64; // in events
+    private static final int FULL_CHECK_INTERVAL = 64; // in events
 
     private final Plan plan;
     private final Decisions decisions;
     private final Workload workload;
     private final World world;
-    private final Optional<Story> story;
+    private final Optional<Trace> trace;
     private final SimulatedNetwork network;
     private final SafetyOracle oracle;
     private final CoverageWatch counters;
     private final Coverage coverage;
     private final List<SimulatedServer> servers = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private final Roster roster;
+    private final MembershipTracker tracker;
     private final Nemesis nemesis;
     private final Operator operator;
-    private int fullCheckEvery = LOOK_EVERY; // in events; most checks run after every event
+    private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> foundMeanwhile = Optional.empty();
     private boolean isMeanwhile;
 
@@ -78,36 +78,37 @@ public final class ClusterRun {
     }
 
     /** Prepares a run; {@link #run} executes it. */
-    public ClusterRun(Plan plan, Decisions decisions, Workload workload, Optional<Story> story) {
+    public ClusterRun(Plan plan, Decisions decisions, Workload workload, Optional<Trace> trace) {
         this.plan = plan;
         this.decisions = decisions;
         this.workload = workload;
-        this.story = story;
-        world = new World(Draws.stream(plan.seed(), "ties"), story);
-        if (world.isTold()) {
-            workload.ledger().tellTo(what -> world.tell("clients", what));
+        this.trace = trace;
+        world = new World(Draws.stream(plan.seed(), "ties"), trace);
+        if (world.isTraced()) {
+            workload.ledger().traceTo(what -> world.log("clients", what));
         }
-        oracle = new SafetyOracle(plan.founding(), plan.config());
-        counters = new CoverageWatch(plan.founding(), plan.config(), plan.size());
+        oracle = new SafetyOracle(plan.initialMembership(), plan.config());
+        counters = new CoverageWatch(plan.initialMembership(), plan.config(), plan.size());
         coverage = counters.coverage();
-        roster = new Roster(plan.founding());
-        RunWatch watch = new RunWatch(world, oracle, counters, roster, plan);
-        network = new SimulatedNetwork(world, decisions, plan.weather(), plan.size(), watch);
+        tracker = new MembershipTracker(plan.initialMembership());
+        RunWatch watch = new RunWatch(world, oracle, counters, tracker, plan);
+        network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), watch);
         SimulatedServer.Setup setup =
                 new SimulatedServer.Setup(world, network, watch, plan, workload, coverage, this::meanwhile);
         for (int number = 1; number <= plan.size(); number++) {
             servers.add(new SimulatedServer(setup, number));
         }
-        Caretaker caretaker = new Caretaker(world, plan, servers, counters, roster, oracle::isMending);
-        caretaker.onEnd(network::refuseFor);
-        nemesis = new Nemesis(world, network, plan, servers, caretaker);
-        operator = new Operator(world, plan, nemesis, servers, roster);
-        watch.tell(nemesis, operator);
-        for (int i = 1; i <= plan.tempo().clients(); i++) {
+        ServerSupervisor supervisor =
+                new ServerSupervisor(world, plan, servers, counters, tracker, oracle::isUnderRepair);
+        supervisor.onEnd(network::refuseFor);
+        nemesis = new Nemesis(world, network, plan, servers, supervisor);
+        operator = new Operator(world, plan, nemesis, servers, tracker);
+        watch.connect(nemesis, operator);
+        for (int i = 1; i <= plan.timing().clients(); i++) {
             clients.add(new SimulatedClient(world, decisions, workload, servers, i));
         }
-        nemesis.crowdBy(
-                (server, chance) -> clients.get(chance.nextInt(clients.size())).crowd(server, chance));
+        nemesis.floodWith(
+                (server, chance) -> clients.get(chance.nextInt(clients.size())).flood(server, chance));
     }
 
     /** Runs the full cross-server check after every event. This is slower, but does not change the run. */
@@ -121,7 +122,7 @@ public final class ClusterRun {
         Optional<Violation> violation = Optional.empty();
         try {
             chaos();
-            new Peace(this).run();
+            new LivenessPhase(this).run();
             workload.finish();
             operator.finish();
             runLifecycleScenario();
@@ -138,8 +139,8 @@ public final class ClusterRun {
                 world.happened(),
                 world.nowNanos(),
                 oracle.committed(),
-                nemesis.strikes(),
-                nemesis.caretaker().crashes(),
+                nemesis.scheduledFaults(),
+                nemesis.supervisor().crashes(),
                 workload.ledger().answers(),
                 coverage,
                 violation);
@@ -153,14 +154,14 @@ public final class ClusterRun {
         try {
             runLifecycleScenario(Optional.empty());
         } catch (Violation found) {
-            if (story.isPresent()) {
-                runLifecycleScenario(story); // only a failing scenario belongs in the trace
+            if (trace.isPresent()) {
+                runLifecycleScenario(trace); // only a failing scenario belongs in the trace
             }
             throw found;
         }
     }
 
-    private void runLifecycleScenario(Optional<Story> trace) {
+    private void runLifecycleScenario(Optional<Trace> trace) {
         Draws draws = Draws.stream(plan.seed(), "lifecycle");
         if (draws.chance(0.1)) {
             new HistoryScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
@@ -185,15 +186,15 @@ public final class ClusterRun {
     }
 
     private void chaos() {
-        servers.forEach(server -> world.in(0, () -> nemesis.caretaker().start(server)));
+        servers.forEach(server -> world.in(0, () -> nemesis.supervisor().start(server)));
         clients.forEach(SimulatedClient::start);
-        nemesis.begin(decisions.strikes());
-        operator.begin(decisions.errands());
+        nemesis.begin(decisions.scheduledFaults());
+        operator.begin(decisions.adminActions());
         if (plan.has(Trait.VALIDATOR)) {
             new InvalidCommands(this).start();
         }
-        long end = plan.tempo().chaosNanos();
-        if (plan.tempo().quietTail()) {
+        long end = plan.timing().chaosNanos();
+        if (plan.timing().quietTail()) {
             pass(end * 2 / 3);
             clients.forEach(SimulatedClient::stop);
             pass(end / 3);
@@ -209,7 +210,7 @@ public final class ClusterRun {
 
     /** Advances time. Under tolerable faults, commits may pause only briefly (L6). */
     private void passWorking(long nanos) {
-        long bound = Peace.BOUND * plan.electionTimeoutMaxNanos();
+        long bound = LivenessPhase.BOUND * plan.electionTimeoutMaxNanos();
         for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
             long committed = oracle.committed();
             if (!passUntil(() -> oracle.committed() > committed, bound) && world.nowNanos() < end) {
@@ -238,7 +239,7 @@ public final class ClusterRun {
             if (i % fullCheckEvery == 0) {
                 oracle.fullCheck();
             }
-            if (i % LOOK_EVERY == 0 && condition.getAsBoolean()) {
+            if (i % FULL_CHECK_INTERVAL == 0 && condition.getAsBoolean()) {
                 return true;
             }
         }
@@ -247,7 +248,7 @@ public final class ClusterRun {
 
     private void throwFound() {
         throwIfPresent(foundMeanwhile);
-        throwIfPresent(nemesis.caretaker().violation());
+        throwIfPresent(nemesis.supervisor().violation());
         throwIfPresent(workload.ledger().violation());
         throwIfPresent(operator.violation());
     }
@@ -283,7 +284,7 @@ public final class ClusterRun {
         try {
             return world.step();
         } catch (SimulatedDisk.PowerCut cut) {
-            nemesis.caretaker().onPowerCut();
+            nemesis.supervisor().onPowerCut();
             return true;
         }
     }
@@ -296,8 +297,8 @@ public final class ClusterRun {
         return nemesis;
     }
 
-    Roster roster() {
-        return roster;
+    MembershipTracker tracker() {
+        return tracker;
     }
 
     Operator operator() {

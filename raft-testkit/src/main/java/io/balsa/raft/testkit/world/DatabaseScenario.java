@@ -118,7 +118,7 @@ final class DatabaseScenario {
             cluster.finish(cluster.get(id).node().snapshots().trigger()).join();
         }
 
-        cluster.network().calm(); // only the next checkpoint makes up for a lost hash report, and none follows
+        cluster.network().endFaults(); // only the next checkpoint makes up for a lost hash report, and none follows
         restartBeforeReport(victim);
         cluster.insist(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.pass(10 * LifecycleCluster.SECOND);

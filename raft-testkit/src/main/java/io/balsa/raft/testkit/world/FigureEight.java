@@ -51,7 +51,7 @@ final class FigureEight {
         if (second == null) {
             second = leader;
             aroundSecond = partitions.cutOff(leader);
-            mend(aroundFirst);
+            heal(aroundFirst);
             aroundFirst = null;
         } else if (leader.equals(first)) {
             watch(world.nowNanos() + SECOND / 5);
@@ -74,22 +74,22 @@ final class FigureEight {
     private void turn() {
         if (!over) {
             partitions.isolate(first, 4 * SECOND);
-            mend(aroundSecond);
+            heal(aroundSecond);
             aroundSecond = null;
         }
     }
 
     private void end() {
         over = true;
-        mend(aroundFirst);
-        mend(aroundSecond);
+        heal(aroundFirst);
+        heal(aroundSecond);
         aroundFirst = null;
         aroundSecond = null;
     }
 
-    private void mend(@Nullable Cut cut) {
+    private void heal(@Nullable Cut cut) {
         if (cut != null) {
-            partitions.mend(cut);
+            partitions.heal(cut);
         }
     }
 }

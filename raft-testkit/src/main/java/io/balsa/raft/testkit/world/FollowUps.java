@@ -8,7 +8,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.plan.Errand;
+import io.balsa.raft.testkit.plan.AdminAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +24,8 @@ final class FollowUps {
     private final World world;
     private final Nemesis nemesis;
     private final List<SimulatedServer> servers;
-    private final Roster roster;
-    private final Inquiries inquiries;
+    private final MembershipTracker tracker;
+    private final AdminResultChecks resultChecks;
     private final boolean partitions;
     private boolean ended;
 
@@ -33,14 +33,14 @@ final class FollowUps {
             World world,
             Nemesis nemesis,
             List<SimulatedServer> servers,
-            Roster roster,
-            Inquiries inquiries,
+            MembershipTracker tracker,
+            AdminResultChecks resultChecks,
             boolean partitions) {
         this.world = world;
         this.nemesis = nemesis;
         this.servers = servers;
-        this.roster = roster;
-        this.inquiries = inquiries;
+        this.tracker = tracker;
+        this.resultChecks = resultChecks;
         this.partitions = partitions;
     }
 
@@ -49,15 +49,15 @@ final class FollowUps {
     }
 
     /** Plans what follows a change that was just requested. It must name each server once. */
-    void plan(Errand errand, MembershipChange change, SimulatedServer asked) {
-        Draws chance = Draws.stream(errand.chance(), "follow-up");
+    void plan(AdminAction adminAction, MembershipChange change, SimulatedServer asked) {
+        Draws chance = Draws.stream(adminAction.chance(), "follow-up");
         List<Member> newcomers = newVoters(change);
         if (!newcomers.isEmpty() && chance.chance(0.3)) {
             NodeId newcomer = newcomers.get(0).id();
             if (partitions && asked.leads()) {
                 nemesis.isolate(server(newcomer), chance.between(SECOND, 4 * SECOND));
             }
-            world.in(chance.logUniform(SECOND / 50, SECOND), () -> meanwhile(errand, newcomer, chance));
+            world.in(chance.logUniform(SECOND / 50, SECOND), () -> meanwhile(adminAction, newcomer, chance));
         }
         if (chance.chance(0.4)) {
             boolean sameServer = chance.chance(0.3);
@@ -83,48 +83,52 @@ final class FollowUps {
     }
 
     /** While the newcomer is a learner, removes it, readdresses it, or removes another member ahead of it. */
-    private void meanwhile(Errand errand, NodeId newcomer, Draws chance) {
+    private void meanwhile(AdminAction adminAction, NodeId newcomer, Draws chance) {
         Optional<SimulatedServer> leader = nemesis.leader();
         Optional<Membership> now =
                 leader.flatMap(SimulatedServer::node).map(node -> node.status().membership());
         if (now.isEmpty() || !now.get().isLearner(newcomer)) {
             return;
         }
-        Wish wish = new Wish(now.get());
-        List<NodeId> voters = List.copyOf(wish.voters());
+        TargetMembership intended = new TargetMembership(now.get());
+        List<NodeId> voters = List.copyOf(intended.voters());
         int kind = chance.nextInt(3);
         if (kind == 0) {
-            wish.remove(newcomer);
+            intended.remove(newcomer);
         } else if (kind == 1) {
-            String address = SimulatedNetwork.address((int) newcomer.value(), errand.number() * 10 + 8);
-            wish.alter(wish.member(newcomer).withAddress(address));
+            String address = SimulatedNetwork.address((int) newcomer.value(), adminAction.number() * 10 + 8);
+            intended.alter(intended.member(newcomer).withAddress(address));
         } else {
-            wish.remove(voters.get(chance.nextInt(voters.size())));
+            intended.remove(voters.get(chance.nextInt(voters.size())));
         }
-        ensure(wish.change(), wish, leader.get(), kind < 2 ? Counter.CHANGES_WITHDRAWN : Counter.CHANGES_PASSED);
+        ensure(
+                intended.change(),
+                intended,
+                leader.get(),
+                kind < 2 ? Counter.CHANGES_WITHDRAWN : Counter.CHANGES_PASSED);
     }
 
     private void repeat(MembershipChange change, SimulatedServer server) {
         server.node().ifPresent(node -> {
-            inquiries.onRepeated(change);
-            Wish wish = new Wish(node.status().membership()).finish(change);
-            ensure(change, wish, server, Counter.CHANGES_REPEATED);
+            resultChecks.onRepeated(change);
+            TargetMembership intended = new TargetMembership(node.status().membership()).finish(change);
+            ensure(change, intended, server, Counter.CHANGES_REPEATED);
         });
     }
 
-    private void ensure(MembershipChange change, Wish wish, SimulatedServer server, Counter counter) {
-        Optional<Membership> target = wish.target();
+    private void ensure(MembershipChange change, TargetMembership intended, SimulatedServer server, Counter counter) {
+        Optional<Membership> target = intended.target();
         Optional<RaftNode> node = server.node();
         if (ended
                 || node.isEmpty()
                 || target.isEmpty()
-                || !nemesis.caretaker().soundness().canBecome(target.get())) {
+                || !nemesis.supervisor().integrity().canBecome(target.get())) {
             return;
         }
-        long committedIndex = roster.committedIndex();
+        long committedIndex = tracker.committedIndex();
         List<Member> wiped = wiped(newVoters(change));
         String what = "ensure " + change.steps();
-        world.tell("operator", () -> "asks " + server + " to " + what);
+        world.log("operator", () -> "asks " + server + " to " + what);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
         Request request = new Request(
                 what,
@@ -137,10 +141,10 @@ final class FollowUps {
                 new TreeSet<>(),
                 false,
                 Optional.empty());
-        inquiries.ask(request, server, node.get(), done -> {
+        resultChecks.ask(request, server, node.get(), done -> {
             if (done) {
                 check(change, reply.join(), committedIndex, wiped);
-                nemesis.caretaker().counters().onFollowUp(counter);
+                nemesis.supervisor().counters().onFollowUp(counter);
             }
         });
     }
@@ -148,7 +152,7 @@ final class FollowUps {
     /** The committed member records of those members whose disk has since been wiped. */
     private List<Member> wiped(List<Member> members) {
         return members.stream()
-                .flatMap(member -> roster.committed().member(member.id()).stream())
+                .flatMap(member -> tracker.committed().member(member.id()).stream())
                 .filter(known -> known.storeId() != 0 && server(known.id()).wasWiped())
                 .filter(known -> known.storeId() != server(known.id()).storeId())
                 .toList();
@@ -156,13 +160,13 @@ final class FollowUps {
 
     private void check(MembershipChange change, Membership got, long committedIndex, List<Member> wiped) {
         String told = "an operator was told that " + change.steps() + " is made";
-        if (!roster.wasCommittedSince(got, committedIndex)) {
+        if (!tracker.wasCommittedSince(got, committedIndex)) {
             throw new Violation("R6", told + " by " + got + ", which was out of date before the request");
         }
-        if (!new Wish(got)
+        if (!new TargetMembership(got)
                 .finish(change)
                 .target()
-                .filter(wanted -> Wish.isFulfilledBy(wanted, got))
+                .filter(wanted -> TargetMembership.isFulfilledBy(wanted, got))
                 .isPresent()) {
             throw new Violation("R6", told + ", but got " + got);
         }

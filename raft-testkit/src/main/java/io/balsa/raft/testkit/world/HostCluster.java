@@ -4,8 +4,8 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Weather;
 import io.balsa.raft.testkit.workload.Answers;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,13 +37,13 @@ final class HostCluster {
     final List<SimulatedGroup> groups = new ArrayList<>();
     private @Nullable Violation violation;
 
-    HostCluster(Plan plan, Optional<Story> story, Function<HostCluster, HostClient.Factory> clientFactory) {
+    HostCluster(Plan plan, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clientFactory) {
         this.plan = plan;
         draws = Draws.stream(plan.seed(), "hosts");
-        world = new World(Draws.stream(plan.seed(), "ties"), story);
+        world = new World(Draws.stream(plan.seed(), "ties"), trace);
         links = new HostLinks(world, Draws.stream(plan.seed(), "links"));
         int size = pick(List.of(3, 3, 4, 4, 5));
-        network = new SimulatedNetwork(world, links, Weather.FAIR, size, new SimulatedNetwork.Watcher() {});
+        network = new SimulatedNetwork(world, links, NetworkProfile.FAIR, size, new SimulatedNetwork.Watcher() {});
         for (int number = 1; number <= size; number++) {
             hosts.add(new SimulatedHost(this, number));
         }
@@ -79,7 +79,7 @@ final class HostCluster {
     /** Records a failure inside a host, which would otherwise treat it as its own. The current step then throws it. */
     void fail(Object where, Throwable cause) {
         if (violation == null) {
-            violation = Causes.asViolation(where, cause);
+            violation = FailureCauses.asViolation(where, cause);
         }
     }
 
@@ -95,7 +95,7 @@ final class HostCluster {
             try {
                 world.step();
             } catch (SimulatedDisk.PowerCut cut) {
-                world.tell("power", () -> "is cut");
+                world.log("power", () -> "is cut");
             }
             hosts.forEach(SimulatedHost::crashIfDiskFailed);
             isTrue = condition.getAsBoolean();
@@ -127,7 +127,7 @@ final class HostCluster {
     long endFaults() {
         clients.endEpisode();
         long lateNanos = Math.max(links.heal(), clientLinks.heal());
-        hosts.forEach(host -> host.faults.calm());
+        hosts.forEach(host -> host.faults.endFaults());
         hosts.forEach(SimulatedHost::repair);
         return lateNanos;
     }

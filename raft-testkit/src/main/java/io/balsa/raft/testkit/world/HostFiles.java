@@ -52,7 +52,7 @@ final class HostFiles {
             long end = writtenBytes(file);
             int bytes = draws.nextBoolean() ? SECTOR_BYTES : 8 * SECTOR_BYTES;
             long offset = (last ? end - 1 : draws.nextLong(end)) / bytes * bytes;
-            host.cluster.world.tell(host, () -> "loses " + bytes + " bytes of " + name + " at " + offset);
+            host.cluster.world.log(host, () -> "loses " + bytes + " bytes of " + name + " at " + offset);
             file.writeAll(ByteBuffer.allocate((int) Math.min(bytes, file.size() - offset)), offset);
             file.force();
             return offset;
@@ -85,7 +85,7 @@ final class HostFiles {
     private void flip(Disk directory, String name, Offset chosen) {
         use(directory, name, file -> {
             long offset = chosen.within(file.size());
-            host.cluster.world.tell(host, () -> "has a flipped bit in " + name + " at " + offset);
+            host.cluster.world.log(host, () -> "has a flipped bit in " + name + " at " + offset);
             ByteBuffer one = file.readAll(ByteBuffer.allocate(1), offset);
             file.writeAll(one.put(0, (byte) (one.get(0) ^ 1)), offset);
             file.force();

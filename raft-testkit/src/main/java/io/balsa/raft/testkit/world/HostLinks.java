@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fates;
-import io.balsa.raft.testkit.plan.Weather;
+import io.balsa.raft.testkit.plan.NetworkProfile;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,7 +49,7 @@ final class HostLinks implements Fates {
 
     /** Limits the bandwidth of each of the host's outgoing streams. */
     void limit(SimulatedHost from, long rate) {
-        world.tell(from, () -> "sends at most " + rate + " B/s");
+        world.log(from, () -> "sends at most " + rate + " B/s");
         bytesPerSecond.put(from.number, rate);
     }
 
@@ -61,7 +61,7 @@ final class HostLinks implements Fates {
 
     /** What the host sends during the next {@code sendingNanos} arrives in order, from {@code lateNanos} after that time. */
     void hold(SimulatedHost from, long sendingNanos, long lateNanos) {
-        world.tell(from, () -> "sends frames that take " + (sendingNanos + lateNanos) / 1e9 + " s");
+        world.log(from, () -> "sends frames that take " + (sendingNanos + lateNanos) / 1e9 + " s");
         hold = new Hold(from.number, world.nowNanos() + sendingNanos, sendingNanos + lateNanos);
     }
 
@@ -94,7 +94,7 @@ final class HostLinks implements Fates {
 
     /** Draws the delay of something that arrives late. */
     long late() {
-        return arrivesIn(draws.logUniform(Weather.LATE_NANOS + 1, LONGEST_DELAY_NANOS));
+        return arrivesIn(draws.logUniform(NetworkProfile.LATE_NANOS + 1, LONGEST_DELAY_NANOS));
     }
 
     private long arrivesIn(long nanos) {

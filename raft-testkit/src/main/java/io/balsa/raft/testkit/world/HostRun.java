@@ -21,11 +21,11 @@ public final class HostRun {
     private String current = "bootstrap";
 
     /** The run of this seed with embedded clients, optionally with a trace. */
-    public HostRun(long seed, Optional<Story> trace) {
+    public HostRun(long seed, Optional<Trace> trace) {
         this(seed, trace, cluster -> timeoutNanos -> new EmbeddedClient(cluster, timeoutNanos));
     }
 
-    HostRun(long seed, Optional<Story> trace, Function<HostCluster, HostClient.Factory> clients) {
+    HostRun(long seed, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clients) {
         cluster = new HostCluster(Plan.basic(seed), trace, clients);
     }
 
@@ -43,7 +43,7 @@ public final class HostRun {
             cluster.settle();
             runEpisodes();
         } catch (RuntimeException | AssertionError e) {
-            violation = Optional.of(Causes.asViolation(current, e));
+            violation = Optional.of(FailureCauses.asViolation(current, e));
         }
         World world = cluster.world;
         return new ClusterRun.Result(
@@ -79,7 +79,7 @@ public final class HostRun {
 
     private void begin(String episode) {
         current = episode;
-        cluster.world.tell("episode", () -> episode);
+        cluster.world.log("episode", () -> episode);
     }
 
     /** Ends an episode. With this probability it tries a closing rule: only one, because trying it changes the state. */

@@ -80,7 +80,7 @@ final class IdleEpisodes {
         List<SimulatedGroup> led = ledBy(victim);
         victim.pause(draws.logUniform(TIMEOUT / 2, 6 * TIMEOUT));
         if (draws.nextBoolean()) {
-            cluster.network.bury(
+            cluster.network.reportGone(
                     victim.number, cluster.pick(cluster.hosts).member.id());
         }
         for (SimulatedGroup group : led) {
@@ -102,7 +102,7 @@ final class IdleEpisodes {
         // Raft itself needs both options to tolerate a node that sends but cannot receive.
         boolean sends = config.preVote() && config.checkQuorum() && draws.nextBoolean();
         boolean receives = !sends && draws.nextBoolean();
-        cluster.world.tell(victim, () -> "is partitioned; sends: " + sends + ", receives: " + receives);
+        cluster.world.log(victim, () -> "is partitioned; sends: " + sends + ", receives: " + receives);
         for (SimulatedHost peer : cluster.hosts) {
             if (!sends) {
                 cluster.links.cut(victim, peer);
@@ -144,7 +144,7 @@ final class IdleEpisodes {
         SimulatedReplica victim = cluster.pick(group.replicasOn(group.hosts));
         CompletableFuture<Void> stall = victim.inSync.blockDuring(() -> {
             cluster.coverage.count(HostCounter.DISK_STALLS);
-            cluster.world.tell(victim.host, () -> "has a stalled disk");
+            cluster.world.log(victim.host, () -> "has a stalled disk");
             cluster.pass(config.maxSyncDelay().toNanos() + 2 * TIMEOUT);
             cluster.groups.forEach(other -> victim.host.replica(other).ifPresent(other::startWrite));
             writeWithout(victim.host);

@@ -8,7 +8,7 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.plan.Errand;
+import io.balsa.raft.testkit.plan.AdminAction;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,8 +28,8 @@ final class IllegalRequests {
     }
 
     /** Returns one request, or none if the drawn kind does not apply to this membership. */
-    List<Request> draw(Errand errand, RaftStatus status, Draws chance) {
-        return chance.nextInt(3) > 0 ? change(errand, status, chance) : other(errand, status, chance);
+    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws chance) {
+        return chance.nextInt(3) > 0 ? change(adminAction, status, chance) : other(adminAction, status, chance);
     }
 
     /**
@@ -59,7 +59,7 @@ final class IllegalRequests {
         return request.stream().findFirst();
     }
 
-    private List<Request> change(Errand errand, RaftStatus status, Draws chance) {
+    private List<Request> change(AdminAction adminAction, RaftStatus status, Draws chance) {
         Membership now = status.membership();
         MembershipChange change = MembershipChange.begin();
         NodeId nobody = new NodeId(NOBODY);
@@ -73,7 +73,7 @@ final class IllegalRequests {
                 yield refused("remove every voter", all, status, ChangeRefusal.LAST_VOTER);
             }
             case 1 -> {
-                Member again = new Member(voter, fresh(voter, errand));
+                Member again = new Member(voter, fresh(voter, adminAction));
                 yield refused(
                         "add " + voter + " once more", change.addVoter(again), status, ChangeRefusal.ALREADY_A_MEMBER);
             }
@@ -93,10 +93,10 @@ final class IllegalRequests {
         };
     }
 
-    private List<Request> other(Errand errand, RaftStatus status, Draws chance) {
+    private List<Request> other(AdminAction adminAction, RaftStatus status, Draws chance) {
         NodeId voter = any(List.copyOf(status.membership().voters()), chance);
         return switch (chance.nextInt(4)) {
-            case 0 -> List.of(stale(status, voter, fresh(voter, errand)));
+            case 0 -> List.of(stale(status, voter, fresh(voter, adminAction)));
             case 1 ->
                 List.of(Request.illegal(
                         "propose too much",
@@ -112,8 +112,8 @@ final class IllegalRequests {
     }
 
     /** Returns an unused address. */
-    private static String fresh(NodeId id, Errand errand) {
-        return SimulatedNetwork.address((int) id.value(), errand.number() * 10 + 9);
+    private static String fresh(NodeId id, AdminAction adminAction) {
+        return SimulatedNetwork.address((int) id.value(), adminAction.number() * 10 + 9);
     }
 
     private List<Request> atAnothersPlace(RaftStatus status, NodeId another) {

@@ -68,7 +68,7 @@ final class InvalidCommands {
     }
 
     void start() {
-        for (long at = 0; at < run.plan().tempo().chaosNanos(); at += draws.between(1, MAX_GAP_NANOS)) {
+        for (long at = 0; at < run.plan().timing().chaosNanos(); at += draws.between(1, MAX_GAP_NANOS)) {
             SimulatedServer server =
                     run.servers().get(draws.nextInt(run.servers().size()));
             int acceptedBy = draws.nextBoolean() ? server.number() : 0;
@@ -84,7 +84,7 @@ final class InvalidCommands {
         CompletableFuture<?> result = draws.nextBoolean()
                 ? node.propose(command.clone())
                 : node.sessions().propose(new SessionRequest.Command(1, 1, 0, ByteBuffer.wrap(command)).encode());
-        var unused = result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.look(() -> {
+        var unused = result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.check(() -> {
             if (failure != null) {
                 ledger.onFailed(command, failure);
                 if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused

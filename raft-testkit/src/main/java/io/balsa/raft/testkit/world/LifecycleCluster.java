@@ -21,9 +21,9 @@ import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
-import io.balsa.raft.testkit.plan.Weather;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -74,13 +74,13 @@ final class LifecycleCluster {
     private final RaftConfig.Builder config;
     private final SortedMap<Integer, Instance> running = new TreeMap<>();
 
-    LifecycleCluster(long seed, Optional<Story> story) {
+    LifecycleCluster(long seed, Optional<Trace> trace) {
         draws = Draws.stream(seed, "lifecycle cluster");
-        world = new World(Draws.stream(seed, "lifecycle ties"), story);
-        Weather weather =
-                new Weather(100_000, 20 * MILLISECOND, draws.nextBoolean(), draws.nextInt(2) * 0.05, 0.02, 0, 0);
+        world = new World(Draws.stream(seed, "lifecycle ties"), trace);
+        NetworkProfile networkProfile =
+                new NetworkProfile(100_000, 20 * MILLISECOND, draws.nextBoolean(), draws.nextInt(2) * 0.05, 0.02, 0, 0);
         network = new SimulatedNetwork(
-                world, new SeededDecisions(Plan.of(seed).with(weather)), weather, NODES, new Tracer());
+                world, new SeededDecisions(Plan.of(seed).with(networkProfile)), networkProfile, NODES, new Tracer());
         config = RaftConfig.builder()
                 .memoryBudget(Plan.MEMORY_BUDGET)
                 .preVote(draws.chance(0.7))
@@ -124,7 +124,7 @@ final class LifecycleCluster {
     /** The same, with a wrapper around the journal's state machine. */
     void start(Store store, SupportedLevels levels, UnaryOperator<StateMachine> wrapper, NodeParts.Options options) {
         kill(store.id);
-        world.tell("operator", () -> "starts node " + store.id + " with " + levels);
+        world.log("operator", () -> "starts node " + store.id + " with " + levels);
         List<String> journal = new ArrayList<>();
         WorldScheduler agents = new WorldScheduler(world, new Machine());
         FileStorage storage = FileStorage.builder(store.disk)
@@ -155,7 +155,7 @@ final class LifecycleCluster {
     void kill(int id) {
         Instance instance = running.remove(id);
         if (instance != null) {
-            world.tell("operator", () -> "kills node " + id);
+            world.log("operator", () -> "kills node " + id);
             instance.agents.kill();
             network.unplug(id);
             instance.store.disk.crash(SimulatedDisk.Crash.LOSE_ALL, draws);
@@ -281,7 +281,7 @@ final class LifecycleCluster {
     private final class Tracer implements SimulatedNetwork.Watcher {
         @Override
         public void onDelivered(Message message, int link, long sentNumber) {
-            world.tell(Story.Passage.DELIVERED, message);
+            world.log(Trace.MessageEvent.DELIVERED, message);
         }
     }
 }

@@ -97,7 +97,7 @@ final class LinkEpisodes {
         if (!peer.equals(gone) && draws.nextBoolean()) {
             cluster.world.in(cluster.links.late(), () -> {
                 cluster.network.alarm(peer.number, gone.member.id());
-                cluster.network.bury(peer.number, gone.member.id());
+                cluster.network.reportGone(peer.number, gone.member.id());
                 if (gone.isUp()) {
                     cluster.coverage.count(HostCounter.LATE_DEATH_REPORTS);
                 }

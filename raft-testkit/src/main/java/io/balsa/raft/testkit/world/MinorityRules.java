@@ -22,16 +22,16 @@ import java.util.function.Predicate;
 final class MinorityRules {
 
     private final ClusterRun run;
-    private final Caretaker caretaker;
-    private final Soundness soundness;
+    private final ServerSupervisor supervisor;
+    private final DataIntegrity integrity;
     private final Draws draws;
     private final long boundNanos;
 
     MinorityRules(ClusterRun run, long boundNanos) {
         this.run = run;
         this.boundNanos = boundNanos;
-        caretaker = run.nemesis().caretaker();
-        soundness = caretaker.soundness();
+        supervisor = run.nemesis().supervisor();
+        integrity = supervisor.integrity();
         draws = Draws.stream(run.plan().seed(), "minority");
     }
 
@@ -39,10 +39,10 @@ final class MinorityRules {
      * Checks L9, in some runs. Call it right after the servers are brought back; they are all up again when it returns.
      */
     void checkOnCleanHealth() {
-        if (draws.chance(0.4) && members().stream().noneMatch(soundness::isRuined) && awaitCleanHealth()) {
+        if (draws.chance(0.4) && members().stream().noneMatch(integrity::cannotStart) && awaitCleanHealth()) {
             stopMinority("L9", Counter.MINORITIES_STOPPED_ON_HEALTH);
             run.clients().forEach(SimulatedClient::turnToAll);
-            caretaker.bringBack();
+            supervisor.bringBack();
         }
     }
 
@@ -55,10 +55,10 @@ final class MinorityRules {
     /** Health must stay clean for two heartbeats, because the leader's view of its followers is that old at most. */
     private boolean awaitCleanHealth() {
         long heartbeatNanos = run.plan().config().heartbeatInterval().toNanos();
-        int cleanLooks = 0;
+        int cleanPolls = 0;
         for (long end = run.world().nowNanos() + boundNanos; run.world().nowNanos() < end; run.pass(heartbeatNanos)) {
-            cleanLooks = allMembers(health -> health.problems().isEmpty()) ? cleanLooks + 1 : 0;
-            if (cleanLooks == 3) {
+            cleanPolls = allMembers(health -> health.problems().isEmpty()) ? cleanPolls + 1 : 0;
+            if (cleanPolls == 3) {
                 return true;
             }
         }
@@ -67,7 +67,7 @@ final class MinorityRules {
 
     private boolean allMembers(Predicate<RaftHealth> condition) {
         return members().stream()
-                .filter(server -> !soundness.isRuined(server))
+                .filter(server -> !integrity.cannotStart(server))
                 .allMatch(server ->
                         server.node().map(node -> condition.test(node.health())).orElse(false));
     }
@@ -75,13 +75,13 @@ final class MinorityRules {
     private List<SimulatedServer> members() {
         return run.servers().stream()
                 .filter(server ->
-                        run.roster().possible().stream().anyMatch(membership -> membership.contains(server.id())))
+                        run.tracker().possible().stream().anyMatch(membership -> membership.contains(server.id())))
                 .toList();
     }
 
     private void stopMinority(String invariant, Counter counter) {
         List<SimulatedServer> running = new ArrayList<>(members());
-        running.removeIf(soundness::isRuined);
+        running.removeIf(integrity::cannotStart);
         List<SimulatedServer> stopped = new ArrayList<>();
         for (SimulatedServer server : inOrderOfStopping(running)) {
             running.remove(server);
@@ -90,8 +90,8 @@ final class MinorityRules {
         if (stopped.isEmpty()) {
             return;
         }
-        run.world().tell("recovery", () -> "without " + stopped);
-        stopped.forEach(caretaker::abandon);
+        run.world().log("recovery", () -> "without " + stopped);
+        stopped.forEach(supervisor::abandon);
         run.clients().forEach(client -> client.turnTo(running));
         if (!servesNewWrite(running)) {
             throw new Violation(invariant, running + " do not serve without the minority " + stopped);
@@ -104,17 +104,17 @@ final class MinorityRules {
         List<SimulatedServer> order = new ArrayList<>();
         servers.forEach(server -> order.add(draws.nextInt(order.size() + 1), server));
         order.sort(Comparator.comparing((SimulatedServer server) -> !server.leads())
-                .thenComparing(soundness::hasEverLostData));
+                .thenComparing(integrity::hasEverLostData));
         return order;
     }
 
     private boolean isVoter(SimulatedServer server) {
-        return run.roster().possible().stream().anyMatch(membership -> membership.isVoter(server.id()));
+        return run.tracker().possible().stream().anyMatch(membership -> membership.isVoter(server.id()));
     }
 
     /** Counts as an operator would, by the membership alone. */
     private boolean isQuorum(List<SimulatedServer> servers) {
-        for (Membership membership : run.roster().possible()) {
+        for (Membership membership : run.tracker().possible()) {
             if (!isMajority(servers, membership.voters())
                     || (membership.isJoint() && !isMajority(servers, membership.outgoingVoters()))) {
                 return false;

@@ -9,7 +9,7 @@ import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Strike;
+import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.Trait;
 import java.util.List;
 import java.util.Optional;
@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class Nemesis {
 
     private static final long SECOND = 1_000_000_000L;
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     private final World world;
     private final SimulatedNetwork network;
     private final Plan plan;
     private final List<SimulatedServer> servers;
     private final CoverageWatch counters;
-    private final Caretaker caretaker;
+    private final ServerSupervisor supervisor;
     private final Partitions partitions;
     private final LateSnapshots lateSnapshots;
     private final SnapshotsInsideTail insideTail;
@@ -36,17 +36,22 @@ final class Nemesis {
     private Optional<FigureEight> figureEight = Optional.empty();
     private long huntUntilNanos;
     private long relaysUntilNanos;
-    private int strikes;
+    private int scheduledFaults;
     private boolean ended;
-    private BiConsumer<SimulatedServer, Draws> crowd = (server, chance) -> {};
+    private BiConsumer<SimulatedServer, Draws> flood = (server, chance) -> {};
 
-    Nemesis(World world, SimulatedNetwork network, Plan plan, List<SimulatedServer> servers, Caretaker caretaker) {
+    Nemesis(
+            World world,
+            SimulatedNetwork network,
+            Plan plan,
+            List<SimulatedServer> servers,
+            ServerSupervisor supervisor) {
         this.world = world;
         this.network = network;
         this.plan = plan;
         this.servers = servers;
-        this.caretaker = caretaker;
-        counters = caretaker.counters();
+        this.supervisor = supervisor;
+        counters = supervisor.counters();
         draws = Draws.stream(plan.seed(), "nemesis at work");
         partitions = new Partitions(world, network, servers);
         lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
@@ -54,18 +59,18 @@ final class Nemesis {
         insideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
     }
 
-    Caretaker caretaker() {
-        return caretaker;
+    ServerSupervisor supervisor() {
+        return supervisor;
     }
 
     /** The number of scheduled faults that hit a server. */
-    int strikes() {
-        return strikes;
+    int scheduledFaults() {
+        return scheduledFaults;
     }
 
-    void begin(List<Strike> planned) {
-        for (Strike strike : planned) {
-            world.in(strike.atNanos() - world.nowNanos(), () -> strike(strike));
+    void begin(List<ScheduledFault> planned) {
+        for (ScheduledFault scheduled : planned) {
+            world.in(scheduled.atNanos() - world.nowNanos(), () -> scheduled(scheduled));
         }
     }
 
@@ -73,77 +78,77 @@ final class Nemesis {
     void end() {
         ended = true;
         figureEight = Optional.empty();
-        network.calm();
-        caretaker.calm();
+        network.endFaults();
+        supervisor.endFaults();
     }
 
     /** Sets the action that floods a partitioned leader with requests. */
-    void crowdBy(BiConsumer<SimulatedServer, Draws> clients) {
-        crowd = clients;
+    void floodWith(BiConsumer<SimulatedServer, Draws> clients) {
+        flood = clients;
     }
 
     /** Partitions a server in both directions for the given time. */
     void isolate(SimulatedServer victim, long nanos) {
         if (!ended) {
             partitions.isolate(victim, nanos);
-            crowd(victim, new Draws(nanos));
+            flood(victim, new Draws(nanos));
         }
     }
 
     /** Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects. */
-    private void crowd(SimulatedServer victim, Draws chance) {
+    private void flood(SimulatedServer victim, Draws chance) {
         if (victim.leads() && chance.chance(0.7)) {
-            crowd.accept(victim, chance);
+            flood.accept(victim, chance);
         }
     }
 
-    private void strike(Strike strike) {
+    private void scheduled(ScheduledFault scheduled) {
         if (ended) {
             return;
         }
-        SimulatedServer victim = victimOf(strike);
-        if (victim == null || (strike.fault().isCrash() && !canHurt(strike.fault(), victim))) {
+        SimulatedServer victim = victimOf(scheduled);
+        if (victim == null || (scheduled.fault().isCrash() && !canTakeDown(scheduled.fault(), victim))) {
             return;
         }
-        strikes++;
-        world.tell("nemesis", strike::toString);
-        Draws chance = new Draws(strike.chance());
-        if (strike.fault().isPartition()) {
-            Cut cut = partitions.begin(strike, victim, chance);
+        scheduledFaults++;
+        world.log("nemesis", scheduled::toString);
+        Draws chance = new Draws(scheduled.chance());
+        if (scheduled.fault().isPartition()) {
+            Cut cut = partitions.begin(scheduled, victim, chance);
             requireToStepDown(victim, cut);
-            crowd(victim, chance);
+            flood(victim, chance);
             return;
         }
-        switch (strike.fault()) {
+        switch (scheduled.fault()) {
             case HUNT -> {
-                huntUntilNanos = world.nowNanos() + strike.lastsNanos();
+                huntUntilNanos = world.nowNanos() + scheduled.lastsNanos();
                 leader().ifPresent(this::onLeader);
             }
             case FIGURE_8 -> beginFigureEight();
-            case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, strike.lastsNanos()));
-            case PAUSE -> victim.freeze(strike.lastsNanos());
+            case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, scheduled.lastsNanos()));
+            case PAUSE -> victim.freeze(scheduled.lastsNanos());
             case STALL -> {
-                victim.stall(strike.lastsNanos());
+                victim.stall(scheduled.lastsNanos());
                 if (victim.leads()
                         && chance.nextBoolean()) { // so that it has a successor before its own entries are written
-                    partitions.isolate(victim, strike.lastsNanos() / 2);
+                    partitions.isolate(victim, scheduled.lastsNanos() / 2);
                 } else if (!victim.leads() && chance.chance(0.8)) {
-                    leader().ifPresent(leader -> leaveTo(victim, leader, strike.lastsNanos(), chance));
+                    leader().ifPresent(leader -> leaveTo(victim, leader, scheduled.lastsNanos(), chance));
                 }
             }
             case CLOG ->
-                network.clog(SimulatedNetwork.link(victim.number(), another(victim, chance)), strike.lastsNanos());
+                network.clog(SimulatedNetwork.link(victim.number(), another(victim, chance)), scheduled.lastsNanos());
             case FALSE_ALARM ->
                 network.alarm(
                         victim.number(),
                         servers.get(another(victim, chance) - 1).id());
             case FALSE_DEATH -> {
                 SimulatedServer other = servers.get(another(victim, chance) - 1);
-                network.bury(
+                network.reportGone(
                         victim.number(),
                         chance.chance(0.8) ? leader().orElse(other).id() : other.id());
             }
-            default -> hurt(strike, victim, chance);
+            default -> takeDown(scheduled, victim, chance);
         }
     }
 
@@ -153,7 +158,7 @@ final class Nemesis {
      */
     private void leaveTo(SimulatedServer last, SimulatedServer leader, long nanos, Draws chance) {
         partitions.leaveTo(last, leader, nanos);
-        world.in(SECOND / 100, () -> crowd(leader, chance)); // once the disk is busy
+        world.in(SECOND / 100, () -> flood(leader, chance)); // once the disk is busy
     }
 
     private void oversleep(SimulatedServer leader, long nanos) {
@@ -182,7 +187,7 @@ final class Nemesis {
         if (leads && isKnown) {
             partitions.isolate(leader, 3 * SECOND);
         } else if (leads && world.nowNanos() < untilNanos) {
-            world.in(LOOK_NANOS, () -> relay(leader, term, before, untilNanos));
+            world.in(POLL_NANOS, () -> relay(leader, term, before, untilNanos));
         }
     }
 
@@ -195,13 +200,13 @@ final class Nemesis {
      * (L7).
      */
     private void requireToStepDown(SimulatedServer leader, Cut cut) {
-        boolean hearsNobody = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
-        if (hearsNobody && leader.leads() && plan.config().checkQuorum() && needsOthers(leader)) {
+        boolean receivesNothing = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
+        if (receivesNothing && leader.leads() && plan.config().checkQuorum() && needsOthers(leader)) {
             long term = leader.term();
             long struck = world.nowNanos();
             Optional<Membership> membership = leader.membership();
             world.in(2 * plan.electionTimeoutMaxNanos(), () -> {
-                boolean leads = leader.leads() && leader.term() == term && !leader.hasStoodStillSince(struck);
+                boolean leads = leader.leads() && leader.term() == term && !leader.hasPausedSince(struck);
                 if (leads && network.isThere(cut) && leader.membership().equals(membership)) {
                     throw new Violation("L7", leader + " receives no messages, and still leads term " + term);
                 }
@@ -216,9 +221,9 @@ final class Nemesis {
                 .orElse(false);
     }
 
-    private @Nullable SimulatedServer victimOf(Strike strike) {
-        if (strike.victim() != Strike.LEADER) {
-            return servers.get(strike.victim() - 1);
+    private @Nullable SimulatedServer victimOf(ScheduledFault scheduled) {
+        if (scheduled.victim() != ScheduledFault.LEADER) {
+            return servers.get(scheduled.victim() - 1);
         }
         return leader().orElse(null);
     }
@@ -246,7 +251,9 @@ final class Nemesis {
 
     /** A network that duplicates messages also does so at the worst moment. */
     void onSent(Message message) {
-        if (!ended && (plan.weather().duplication() > 0 || plan.weather().staleness() > 0)) {
+        if (!ended
+                && (plan.networkProfile().duplication() > 0
+                        || plan.networkProfile().staleness() > 0)) {
             lateSnapshots.onSent(message);
         }
         if (!ended && message instanceof AppendEntriesAccepted reply && plan.has(Trait.LATE_SNAPSHOTS)) {
@@ -261,7 +268,7 @@ final class Nemesis {
     /** Sometimes pauses a leader after its core admitted a lease read and before the query runs. */
     void onLeaseGranted(SimulatedServer leader) {
         if (!ended && plan.faults().contains(Fault.PAUSE) && leasePauses.chance(0.03)) {
-            world.tell("nemesis", () -> "pauses " + leader + " during a lease read");
+            world.log("nemesis", () -> "pauses " + leader + " during a lease read");
             leader.freeze(leasePauses.between(SECOND / 2, 3 * SECOND));
         }
     }
@@ -274,7 +281,7 @@ final class Nemesis {
         }
         if (!ended && world.nowNanos() < relaysUntilNanos) {
             long untilNanos = relaysUntilNanos;
-            world.in(LOOK_NANOS, () -> relay(leader, leader.term(), committed(leader), untilNanos)); // it knows by then
+            world.in(POLL_NANOS, () -> relay(leader, leader.term(), committed(leader), untilNanos)); // it knows by then
             return;
         }
         if (!ended && world.nowNanos() < huntUntilNanos) {
@@ -288,9 +295,9 @@ final class Nemesis {
                 if (ended || !leader.isUp()) {
                     return;
                 }
-                caretaker.staysDown(leader, away);
+                supervisor.staysDown(leader, away);
                 if (crashes && !leader.hasFailed()) {
-                    caretaker.crash(leader, CrashModes.any(draws));
+                    supervisor.crash(leader, CrashModes.any(draws));
                 } else {
                     partitions.isolate(leader, away);
                 }
@@ -306,50 +313,50 @@ final class Nemesis {
 
     /** Crashes a server in the same way as a scheduled fault. */
     void crash(SimulatedServer victim, long awayNanos, Draws chance) {
-        if (!ended && canHurt(Fault.CRASH, victim)) {
-            caretaker.staysDown(victim, awayNanos);
-            caretaker.crash(victim, CrashModes.any(chance));
+        if (!ended && canTakeDown(Fault.CRASH, victim)) {
+            supervisor.staysDown(victim, awayNanos);
+            supervisor.crash(victim, CrashModes.any(chance));
         }
     }
 
     /** Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss. */
-    private boolean canHurt(Fault fault, SimulatedServer victim) {
+    private boolean canTakeDown(Fault fault, SimulatedServer victim) {
         boolean wiped = fault == Fault.WIPE;
         boolean waits = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
-        Soundness soundness = caretaker.soundness();
+        DataIntegrity integrity = supervisor.integrity();
         return (wiped || (victim.isUp() && !victim.hasFailed()))
-                && !(plan.isGentle() && soundness.isEnoughDown())
+                && !(plan.isGentle() && integrity.isEnoughDown())
                 && !waits
-                && (fault != Fault.BIT_ROT || soundness.canLose(victim))
-                && (!wiped || soundness.canBeWiped(victim));
+                && (fault != Fault.BIT_ROT || integrity.canLose(victim))
+                && (!wiped || integrity.canBeWiped(victim));
     }
 
     /** Injects a fault that takes a server down, now or soon. */
-    private void hurt(Strike strike, SimulatedServer victim, Draws chance) {
-        caretaker.staysDown(victim, strike.lastsNanos());
-        if (!plan.isGentle() && (strike.fault() == Fault.SYNC_FAILURE || strike.fault() == Fault.IO_ERROR)) {
-            victim.troubles().failReception(true); // the victim will be behind when it returns
+    private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
+        supervisor.staysDown(victim, scheduled.lastsNanos());
+        if (!plan.isGentle() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
+            victim.diskFaults().failReception(true); // the victim will be behind when it returns
         }
-        switch (strike.fault()) {
-            case CRASH -> caretaker.crash(victim, CrashModes.any(chance));
-            case RESTART -> caretaker.close(victim);
+        switch (scheduled.fault()) {
+            case CRASH -> supervisor.crash(victim, CrashModes.any(chance));
+            case RESTART -> supervisor.close(victim);
             case POWER_CUT -> {
-                victim.troubles().cutPowerAfterHardState(); // that write may be a long time away
+                victim.diskFaults().cutPowerAfterHardState(); // that write may be a long time away
                 switch (chance.nextInt(5)) {
-                    case 0 -> victim.troubles().cutPowerInHardState();
-                    case 1 -> victim.troubles().cutPowerInLog();
-                    default -> victim.troubles().cutPowerAfter(1 + chance.nextInt(12));
+                    case 0 -> victim.diskFaults().cutPowerInHardState();
+                    case 1 -> victim.diskFaults().cutPowerInLog();
+                    default -> victim.diskFaults().cutPowerAfter(1 + chance.nextInt(12));
                 }
             }
-            case SYNC_FAILURE -> victim.troubles().failSync();
-            case IO_ERROR -> victim.troubles().failAfter(1 + chance.nextInt(12));
+            case SYNC_FAILURE -> victim.diskFaults().failSync();
+            case IO_ERROR -> victim.diskFaults().failAfter(1 + chance.nextInt(12));
             case DISK_FULL -> {
                 victim.fill(chance.nextInt(500));
-                world.in(strike.lastsNanos(), victim::clear);
+                world.in(scheduled.lastsNanos(), victim::clear);
             }
-            case BIT_ROT -> caretaker.rot(victim, chance);
-            case WIPE -> caretaker.wipe(victim, chance.nextBoolean());
-            default -> throw new IllegalStateException(strike + " is not known");
+            case BIT_ROT -> supervisor.rot(victim, chance);
+            case WIPE -> supervisor.wipe(victim, chance.nextBoolean());
+            default -> throw new IllegalStateException(scheduled + " is not known");
         }
     }
 }

@@ -7,10 +7,10 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.plan.Act;
-import io.balsa.raft.testkit.plan.Errand;
-import io.balsa.raft.testkit.plan.Moment;
+import io.balsa.raft.testkit.plan.ActionKind;
+import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trigger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,51 +24,51 @@ final class Operator {
     private static final long SECOND = 1_000_000_000L;
     private static final long PATIENCE_NANOS = 6 * SECOND;
 
-    private record Waiting(Errand errand, long untilNanos) {}
+    private record Waiting(AdminAction adminAction, long untilNanos) {}
 
     /**
      * A fault that waits until a joint membership takes effect at the victim, or at a server that received it from the
      * victim.
      */
-    private record Blow(int victim, boolean heard, long untilNanos, long soonNanos, Runnable what) {}
+    private record JointPhaseFault(int victim, boolean heard, long untilNanos, long soonNanos, Runnable what) {}
 
     private final World world;
     private final Nemesis nemesis;
-    private final Caretaker caretaker;
+    private final ServerSupervisor supervisor;
     private final List<SimulatedServer> servers;
-    private final Roster roster;
-    private final Inquiries inquiries;
+    private final MembershipTracker tracker;
+    private final AdminResultChecks resultChecks;
     private final Requests requests;
     private final FollowUps followUps;
     private final List<Waiting> waiting = new ArrayList<>();
-    private final List<Blow> awaitingJoint = new ArrayList<>();
-    private Optional<Errand> illegal = Optional.empty(); // the latest illegal action
+    private final List<JointPhaseFault> awaitingJoint = new ArrayList<>();
+    private Optional<AdminAction> illegal = Optional.empty(); // the latest illegal action
     private final boolean isGentle;
     private boolean ended;
 
     /** Creates an operator that is idle until it is started. */
-    Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, Roster roster) {
+    Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, MembershipTracker tracker) {
         this.world = world;
         this.nemesis = nemesis;
-        caretaker = nemesis.caretaker();
+        supervisor = nemesis.supervisor();
         this.servers = servers;
-        this.roster = roster;
+        this.tracker = tracker;
         isGentle = plan.isGentle();
-        inquiries = new Inquiries(world, roster, caretaker.counters()::onSnapshotRefused);
-        requests = new Requests(servers, caretaker, plan.config());
+        resultChecks = new AdminResultChecks(world, tracker, supervisor.counters()::onSnapshotRefused);
+        requests = new Requests(servers, supervisor, plan.config());
         followUps = new FollowUps(
                 world,
                 nemesis,
                 servers,
-                roster,
-                inquiries,
+                tracker,
+                resultChecks,
                 !isGentle && !plan.faults().isEmpty());
-        caretaker.onCrash(() -> onMoment(Moment.AFTER_CRASH));
+        supervisor.onCrash(() -> onMoment(Trigger.AFTER_CRASH));
     }
 
-    void begin(List<Errand> planned) {
-        for (Errand errand : planned) {
-            world.in(errand.atNanos() - world.nowNanos(), () -> onDue(errand));
+    void begin(List<AdminAction> planned) {
+        for (AdminAction adminAction : planned) {
+            world.in(adminAction.atNanos() - world.nowNanos(), () -> onDue(adminAction));
         }
     }
 
@@ -82,45 +82,45 @@ final class Operator {
 
     /** The violation found in the result of a request. */
     Optional<Violation> violation() {
-        return inquiries.violation();
+        return resultChecks.violation();
     }
 
     /** Whether a request is pending on the current incarnation of one of these servers. */
     boolean isWaitingFor(List<SimulatedServer> some) {
-        return inquiries.areWaitingFor(some);
+        return resultChecks.areWaitingFor(some);
     }
 
     /** Checks at the end of the run that no refused change was appended. */
     void finish() {
-        inquiries.finish();
+        resultChecks.finish();
     }
 
     // --- triggers ---
 
-    private void onDue(Errand errand) {
+    private void onDue(AdminAction adminAction) {
         if (ended) {
             return;
         }
-        if (errand.moment().isAwaited()) {
-            waiting.add(new Waiting(errand, world.nowNanos() + PATIENCE_NANOS));
+        if (adminAction.moment().isAwaited()) {
+            waiting.add(new Waiting(adminAction, world.nowNanos() + PATIENCE_NANOS));
         } else {
-            run(errand);
+            run(adminAction);
         }
     }
 
     /** Called when a server becomes leader. */
     void onLeader() {
-        onMoment(Moment.NEW_LEADER);
+        onMoment(Trigger.NEW_LEADER);
     }
 
     /** Called when a snapshot chunk is sent. */
     void onSnapshotSent() {
-        onMoment(Moment.INSTALLING);
+        onMoment(Trigger.INSTALLING);
     }
 
     /** Called when the joint membership of a requested change takes effect at a server. */
     void onJoint(SimulatedServer server, boolean leads) {
-        for (Blow one : List.copyOf(awaitingJoint)) {
+        for (JointPhaseFault one : List.copyOf(awaitingJoint)) {
             boolean isIt = one.heard ? !leads && isLeader(one.victim) : one.victim == server.number() && leads;
             if (isIt) {
                 awaitingJoint.remove(one);
@@ -137,18 +137,18 @@ final class Operator {
      */
     void onStoreLost(SimulatedServer leader, Notice.StoreLost lost) {
         if (illegal.isPresent() && !ended) {
-            Errand errand = illegal.get();
+            AdminAction adminAction = illegal.get();
             long term = leader.term();
-            Draws chance = new Draws(errand.chance() + world.nowNanos());
-            world.in(chance.logUniform(1_000, SECOND / 20), () -> letGo(errand, leader, term, lost));
+            Draws chance = new Draws(adminAction.chance() + world.nowNanos());
+            world.in(chance.logUniform(1_000, SECOND / 20), () -> letGo(adminAction, leader, term, lost));
         }
     }
 
-    private void letGo(Errand errand, SimulatedServer leader, long term, Notice.StoreLost lost) {
+    private void letGo(AdminAction adminAction, SimulatedServer leader, long term, Notice.StoreLost lost) {
         if (leader.node().isPresent() && !ended) {
             RaftNode node = leader.node().get();
             Optional<Request> request = IllegalRequests.letGo(node.status(), term, lost);
-            request.ifPresent(illegalOne -> ask(errand, illegalOne, leader, node));
+            request.ifPresent(illegalOne -> ask(adminAction, illegalOne, leader, node));
         }
     }
 
@@ -156,16 +156,16 @@ final class Operator {
         return nemesis.leader().filter(leader -> leader.number() == number).isPresent();
     }
 
-    private void onMoment(Moment moment) {
+    private void onMoment(Trigger moment) {
         if (waiting.isEmpty()) {
             return;
         }
         for (Waiting one : List.copyOf(waiting)) {
-            if (one.errand.moment() == moment) {
+            if (one.adminAction.moment() == moment) {
                 waiting.remove(one);
-                long delay = new Draws(one.errand.chance()).logUniform(1_000, SECOND / 20);
+                long delay = new Draws(one.adminAction.chance()).logUniform(1_000, SECOND / 20);
                 if (world.nowNanos() <= one.untilNanos) {
-                    world.in(delay, () -> run(one.errand));
+                    world.in(delay, () -> run(one.adminAction));
                 }
             }
         }
@@ -173,30 +173,31 @@ final class Operator {
 
     // --- actions ---
 
-    private void run(Errand errand) {
-        Optional<SimulatedServer> asked =
-                errand.asked() == Errand.LEADER ? nemesis.leader() : Optional.of(servers.get(errand.asked() - 1));
+    private void run(AdminAction adminAction) {
+        Optional<SimulatedServer> asked = adminAction.asked() == AdminAction.LEADER
+                ? nemesis.leader()
+                : Optional.of(servers.get(adminAction.asked() - 1));
         Optional<RaftNode> node = asked.flatMap(SimulatedServer::node);
         if (ended || node.isEmpty()) {
             return;
         }
-        Draws chance = new Draws(errand.chance());
+        Draws chance = new Draws(adminAction.chance());
         RaftStatus status = node.get().status();
-        for (Request request : requests.draw(errand, status, chance)) {
-            ask(errand, request, asked.get(), node.get());
+        for (Request request : requests.draw(adminAction, status, chance)) {
+            ask(adminAction, request, asked.get(), node.get());
             prepare(request);
-            request.repeatable().ifPresent(change -> followUps.plan(errand, change, asked.get()));
-            if (errand.act() == Act.REPLACE && !isGentle) {
-                request.target().ifPresent(target -> leaveOneOut(errand, status, target));
+            request.repeatable().ifPresent(change -> followUps.plan(adminAction, change, asked.get()));
+            if (adminAction.act() == ActionKind.REPLACE && !isGentle) {
+                request.target().ifPresent(target -> leaveOneOut(adminAction, status, target));
             }
         }
-        illegal = errand.act() == Act.ILLEGAL ? Optional.of(errand) : illegal;
-        then(errand, asked.get(), chance);
+        illegal = adminAction.act() == ActionKind.ILLEGAL ? Optional.of(adminAction) : illegal;
+        then(adminAction, asked.get(), chance);
     }
 
-    private void ask(Errand errand, Request request, SimulatedServer server, RaftNode node) {
-        world.tell("operator", () -> errand.number() + ": asks " + server + " to " + request.what());
-        inquiries.ask(request, server, node, done -> {
+    private void ask(AdminAction adminAction, Request request, SimulatedServer server, RaftNode node) {
+        world.log("operator", () -> adminAction.number() + ": asks " + server + " to " + request.what());
+        resultChecks.ask(request, server, node, done -> {
             if (done) {
                 after(request);
             }
@@ -204,8 +205,8 @@ final class Operator {
     }
 
     /** In some replacements one voter is partitioned throughout, and returns to a leader that it has never heard of. */
-    private void leaveOneOut(Errand errand, RaftStatus asked, Membership target) {
-        Draws chance = Draws.stream(errand.chance(), "absence");
+    private void leaveOneOut(AdminAction adminAction, RaftStatus asked, Membership target) {
+        Draws chance = Draws.stream(adminAction.chance(), "absence");
         List<NodeId> joining = new ArrayList<>(target.voters());
         joining.removeIf(asked.membership()::contains);
         List<NodeId> staying = new ArrayList<>(target.voters());
@@ -225,7 +226,7 @@ final class Operator {
                 () -> nemesis.leader()
                         .filter(leader -> !ended)
                         .ifPresent(leader ->
-                                ask(errand, transfer, leader, leader.node().orElseThrow())));
+                                ask(adminAction, transfer, leader, leader.node().orElseThrow())));
     }
 
     /** Brings back the servers that are about to join. */
@@ -233,7 +234,7 @@ final class Operator {
         Optional<Membership> target = request.target();
         for (SimulatedServer server : servers) {
             if (target.isPresent() && target.get().contains(server.id()) && !server.isUp()) {
-                world.in(SECOND / 10, () -> caretaker.bringBack(server));
+                world.in(SECOND / 10, () -> supervisor.bringBack(server));
             }
         }
     }
@@ -243,48 +244,49 @@ final class Operator {
         for (SimulatedServer server : servers) {
             boolean removed = request.removes(server.id())
                     && server.isUp()
-                    && !roster.mayBelong(server.id())
-                    && request.stopsWhoGoes();
+                    && !tracker.mayBelong(server.id())
+                    && request.stopsRemoved();
             if (removed && !ended && !server.isSyncing()) {
-                world.tell("operator", () -> "stops " + server);
-                caretaker.abandon(server);
+                world.log("operator", () -> "stops " + server);
+                supervisor.abandon(server);
             }
         }
     }
 
     /** Usually injects a fault during the joint phase, if the change has one. */
-    private void then(Errand errand, SimulatedServer asked, Draws chance) {
-        Moment moment = errand.moment();
-        long soon = chance.between(0, errand.withinNanos());
+    private void then(AdminAction adminAction, SimulatedServer asked, Draws chance) {
+        Trigger moment = adminAction.moment();
+        long soon = chance.between(0, adminAction.withinNanos());
         long away = chance.between(SECOND, 6 * SECOND);
-        Draws inJoint = new Draws(~errand.chance()); // a separate random stream
-        if (mayBeJoint(errand) && inJoint.chance(0.5) && !isGentle) {
+        Draws inJoint = new Draws(~adminAction.chance()); // a separate random stream
+        if (mayBeJoint(adminAction) && inJoint.chance(0.5) && !isGentle) {
             await(asked, true, 0, () -> nemesis.isolate(asked, away));
         }
-        if (moment == Moment.THEN_CUT_OFF) {
+        if (moment == Trigger.THEN_CUT_OFF) {
             if (chance.chance(0.3)) {
                 nemesis.isolate(asked, away); // before the change is replicated
             } else {
-                strike(errand, asked, soon, () -> nemesis.isolate(asked, away));
+                scheduled(adminAction, asked, soon, () -> nemesis.isolate(asked, away));
             }
-        } else if (moment == Moment.THEN_CRASH) {
-            strike(errand, asked, soon, () -> nemesis.crash(asked, away / 2, chance));
+        } else if (moment == Trigger.THEN_CRASH) {
+            scheduled(adminAction, asked, soon, () -> nemesis.crash(asked, away / 2, chance));
         }
     }
 
-    private void strike(Errand errand, SimulatedServer asked, long soonNanos, Runnable blow) {
-        if (mayBeJoint(errand) && new Draws(errand.chance()).chance(0.7)) {
-            await(asked, false, soonNanos, blow);
+    private void scheduled(AdminAction adminAction, SimulatedServer asked, long soonNanos, Runnable jointFault) {
+        if (mayBeJoint(adminAction) && new Draws(adminAction.chance()).chance(0.7)) {
+            await(asked, false, soonNanos, jointFault);
         } else {
-            world.in(soonNanos, blow);
+            world.in(soonNanos, jointFault);
         }
     }
 
-    private static boolean mayBeJoint(Errand errand) {
-        return errand.act() == Act.SEVERAL || errand.act() == Act.REPLACE;
+    private static boolean mayBeJoint(AdminAction adminAction) {
+        return adminAction.act() == ActionKind.SEVERAL || adminAction.act() == ActionKind.REPLACE;
     }
 
-    private void await(SimulatedServer asked, boolean heard, long soonNanos, Runnable blow) {
-        awaitingJoint.add(new Blow(asked.number(), heard, world.nowNanos() + PATIENCE_NANOS, soonNanos, blow));
+    private void await(SimulatedServer asked, boolean heard, long soonNanos, Runnable jointFault) {
+        awaitingJoint.add(
+                new JointPhaseFault(asked.number(), heard, world.nowNanos() + PATIENCE_NANOS, soonNanos, jointFault));
     }
 }

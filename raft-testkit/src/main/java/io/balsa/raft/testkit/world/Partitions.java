@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.plan.Fault;
-import io.balsa.raft.testkit.plan.Strike;
+import io.balsa.raft.testkit.plan.ScheduledFault;
 import java.util.List;
 
 /** Partitions the network in shapes that are known to be hard for Raft, and heals it again. */
@@ -20,14 +20,14 @@ final class Partitions {
         this.servers = servers;
     }
 
-    Cut begin(Strike strike, SimulatedServer victim, Draws chance) {
-        Cut cut = cutOf(strike, victim.number(), chance);
-        if (strike.fault() == Fault.FLAPPING) {
+    Cut begin(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
+        Cut cut = cutOf(scheduled, victim.number(), chance);
+        if (scheduled.fault() == Fault.FLAPPING) {
             for (int i = 0; i < FLAPS; i++) {
-                world.in(i * strike.lastsNanos() / FLAPS, () -> hold(cut, strike.lastsNanos() / FLAPS / 2));
+                world.in(i * scheduled.lastsNanos() / FLAPS, () -> hold(cut, scheduled.lastsNanos() / FLAPS / 2));
             }
         } else {
-            hold(cut, strike.lastsNanos());
+            hold(cut, scheduled.lastsNanos());
         }
         return cut;
     }
@@ -35,7 +35,7 @@ final class Partitions {
     /** Partitions a server for the given time. */
     void isolate(SimulatedServer victim, long nanos) {
         Cut cut = cutOff(victim);
-        world.in(nanos, () -> network.mend(cut));
+        world.in(nanos, () -> network.heal(cut));
     }
 
     /** Leaves the victim connected to only one other server for the given time. */
@@ -50,8 +50,8 @@ final class Partitions {
         hold(cut, nanos);
     }
 
-    void mend(Cut cut) {
-        network.mend(cut);
+    void heal(Cut cut) {
+        network.heal(cut);
     }
 
     /** Partitions a server until the returned cut is healed. */
@@ -73,17 +73,17 @@ final class Partitions {
             return;
         }
         network.cut(cut);
-        world.in(nanos, () -> network.mend(cut));
+        world.in(nanos, () -> network.heal(cut));
     }
 
-    private Cut cutOf(Strike strike, int victim, Draws chance) {
-        Cut cut = new Cut(strike.fault(), servers.get(victim - 1));
+    private Cut cutOf(ScheduledFault scheduled, int victim, Draws chance) {
+        Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1));
         int size = servers.size();
         int[] places = shuffled(size, victim, chance);
         int smaller = 1 + chance.nextInt(Math.max(1, size / 2));
         for (int i = 1; i <= size; i++) {
             for (int j = 1; j <= size; j++) {
-                boolean cuts = switch (strike.fault()) {
+                boolean cuts = switch (scheduled.fault()) {
                     case SPLIT -> places[i] < smaller != places[j] < smaller;
                     case DEAFNESS -> j == victim;
                     case MUTENESS -> i == victim;

@@ -50,7 +50,7 @@ final class ReplicaDatabase {
         if (database.size() > 0 && draws.chance(0.4)) {
             int lost = (int) draws.logUniform(1, database.size());
             database.truncate(database.size() - lost);
-            host.cluster.world.tell(host, () -> "loses the last " + lost + " transactions of " + group);
+            host.cluster.world.log(host, () -> "loses the last " + lost + " transactions of " + group);
             host.cluster.coverage.count(HostCounter.DATABASE_TAILS_LOST);
         }
     }
@@ -64,7 +64,7 @@ final class ReplicaDatabase {
         }
         check();
         if (host.faults.reaches(step)) {
-            host.cluster.world.tell(host, () -> "loses power at " + step + " of " + group);
+            host.cluster.world.log(host, () -> "loses power at " + step + " of " + group);
             host.cluster.coverage.count(HostCounter.CRASHES_IN_DATABASES);
         }
         host.touchDisk();

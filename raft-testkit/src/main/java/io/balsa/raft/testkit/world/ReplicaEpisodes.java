@@ -98,7 +98,7 @@ final class ReplicaEpisodes {
             SimulatedGroup group, SimulatedHost host, BiFunction<RaftHost, Integer, CompletableFuture<Void>> how) {
         group.oracle.expectTombstone(host.member.id());
         while (host.runtime().groups().contains(group.id)) {
-            cluster.world.tell(host, () -> "deletes " + group);
+            cluster.world.log(host, () -> "deletes " + group);
             host.faults.cutPowerAfter(draws.nextBoolean() ? (int) draws.logUniform(1, 16) : 0);
             CompletableFuture<Void> deletion = how.apply(host.runtime(), group.id);
             cluster.await("G3", "a deletion", PATIENCE, () -> deletion.isDone() || !host.isUp());
@@ -147,7 +147,7 @@ final class ReplicaEpisodes {
     }
 
     private void join(SimulatedGroup group, SimulatedHost host) {
-        cluster.world.tell(host, () -> "joins " + group);
+        cluster.world.log(host, () -> "joins " + group);
         cluster.finish("a join", host.runtime().join(group.id, List.of(cluster.pick(group.without(host)).member)));
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Function;
  * @param refusals the allowed refusals besides the transient ones; empty allows any
  * @param isLegal whether it may succeed
  * @param going the members that it removes
- * @param stopsWhoGoes whether the removed members are stopped
+ * @param stopsRemoved whether the removed members are stopped
  * @param repeatable the change, if the operator may repeat or withdraw it
  */
 record Request(
@@ -35,7 +35,7 @@ record Request(
         Set<ChangeRefusal> refusals,
         boolean isLegal,
         SortedSet<NodeId> going,
-        boolean stopsWhoGoes,
+        boolean stopsRemoved,
         Optional<MembershipChange> repeatable) {
 
     /** A request that may succeed and does not change the membership. */
@@ -71,7 +71,7 @@ record Request(
     /** Returns a copy with an address that must never appear in a log. */
     Request tagged(String address) {
         return new Request(
-                what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsWhoGoes, repeatable);
+                what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsRemoved, repeatable);
     }
 
     /** Whether this request removes the given server. */

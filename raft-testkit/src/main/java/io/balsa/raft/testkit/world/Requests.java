@@ -10,8 +10,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.plan.Act;
-import io.balsa.raft.testkit.plan.Errand;
+import io.balsa.raft.testkit.plan.ActionKind;
+import io.balsa.raft.testkit.plan.AdminAction;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,25 +31,25 @@ final class Requests {
     private static final BatchConfig PATIENT = new BatchConfig(5, 1 << 10, Duration.ofMillis(30));
 
     private final List<SimulatedServer> servers;
-    private final Caretaker caretaker;
+    private final ServerSupervisor supervisor;
     private final RaftConfig config;
     private final IllegalRequests illegal;
 
-    Requests(List<SimulatedServer> servers, Caretaker caretaker, RaftConfig config) {
+    Requests(List<SimulatedServer> servers, ServerSupervisor supervisor, RaftConfig config) {
         this.servers = servers;
-        this.caretaker = caretaker;
+        this.supervisor = supervisor;
         this.config = config;
         illegal = new IllegalRequests(servers, config.maxCommandBytes());
     }
 
     /** Returns the requests in the order of sending; empty if none is possible. */
-    List<Request> draw(Errand errand, RaftStatus status, Draws chance) {
-        Act act = errand.act();
-        if (act == Act.ILLEGAL) {
-            List<Request> requests = new ArrayList<>(illegal.draw(errand, status, chance));
+    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws chance) {
+        ActionKind act = adminAction.act();
+        if (act == ActionKind.ILLEGAL) {
+            List<Request> requests = new ArrayList<>(illegal.draw(adminAction, status, chance));
             if (chance.chance(0.3)) { // two concurrent changes: the second must wait for the first
-                change(Act.SEVERAL, errand, status, chance).ifPresent(requests::add);
-                change(Act.PRIORITIZE, errand, status, chance).ifPresent(requests::add);
+                change(ActionKind.SEVERAL, adminAction, status, chance).ifPresent(requests::add);
+                change(ActionKind.PRIORITIZE, adminAction, status, chance).ifPresent(requests::add);
             }
             return requests;
         }
@@ -64,7 +64,7 @@ final class Requests {
                 switchSettings(usual, chance);
                 yield List.of();
             }
-            default -> change(act, errand, status, chance).map(List::of).orElse(List.of());
+            default -> change(act, adminAction, status, chance).map(List::of).orElse(List.of());
         };
     }
 
@@ -99,46 +99,46 @@ final class Requests {
 
     // --- membership changes ---
 
-    private Optional<Request> change(Act act, Errand errand, RaftStatus status, Draws chance) {
-        Wish wish = new Wish(status.membership());
+    private Optional<Request> change(ActionKind act, AdminAction adminAction, RaftStatus status, Draws chance) {
+        TargetMembership intended = new TargetMembership(status.membership());
         List<String> words = new ArrayList<>();
-        int steps = act == Act.SEVERAL ? 2 + chance.nextInt(MOST_STEPS - 1) : 1;
+        int steps = act == ActionKind.SEVERAL ? 2 + chance.nextInt(MOST_STEPS - 1) : 1;
         for (int i = 0; i < steps; i++) {
-            Act step = act == Act.SEVERAL ? oneOfSeveral(chance) : act;
+            ActionKind step = act == ActionKind.SEVERAL ? oneOfSeveral(chance) : act;
             step(
                     step,
-                    wish,
-                    new Step(errand.number() * 10 + i, status.identity().node(), words),
+                    intended,
+                    new Step(adminAction.number() * 10 + i, status.identity().node(), words),
                     chance);
         }
-        Optional<Membership> target = wish.target();
+        Optional<Membership> target = intended.target();
         if (words.isEmpty() || target.isEmpty() || !canGetOnWith(target.get())) {
             return Optional.empty();
         }
         SortedSet<NodeId> going = new TreeSet<>(status.membership().members().keySet());
         going.removeAll(target.get().members().keySet());
-        boolean checked = chance.nextBoolean() || act == Act.SEVERAL;
+        boolean checked = chance.nextBoolean() || act == ActionKind.SEVERAL;
         long index = status.membershipIndex();
-        boolean direct = !checked && wish.change().steps().size() == 1;
+        boolean direct = !checked && intended.change().steps().size() == 1;
         return Optional.of(new Request(
                 String.join(" and ", words) + (checked ? ", if the membership is still that of " + index : ""),
                 node -> direct
                         ? DirectCalls.ask(
-                                node.membership(), wish.change().steps().get(0), status.membership())
-                        : node.membership().change(checked ? wish.change().onlyIfAt(index) : wish.change()),
+                                node.membership(), intended.change().steps().get(0), status.membership())
+                        : node.membership().change(checked ? intended.change().onlyIfAt(index) : intended.change()),
                 target,
                 checked,
-                tag(wish),
+                tag(intended),
                 EnumSet.noneOf(ChangeRefusal.class),
                 true,
                 going,
                 chance.chance(0.4),
-                act == Act.SEVERAL ? Optional.empty() : Optional.of(wish.change())));
+                act == ActionKind.SEVERAL ? Optional.empty() : Optional.of(intended.change())));
     }
 
     /** The unused address that identifies this change, if any. */
-    private static Optional<String> tag(Wish wish) {
-        for (MembershipChange.Step step : wish.change().steps()) {
+    private static Optional<String> tag(TargetMembership intended) {
+        for (MembershipChange.Step step : intended.change().steps()) {
             if (step instanceof MembershipChange.Add add) {
                 return Optional.of(add.member().address());
             }
@@ -147,78 +147,78 @@ final class Requests {
     }
 
     private boolean canGetOnWith(Membership target) {
-        return caretaker.soundness().canBecome(target);
+        return supervisor.integrity().canBecome(target);
     }
 
-    private static Act oneOfSeveral(Draws chance) {
-        List<Act> acts = List.of(
-                Act.ADD_LEARNER,
-                Act.ADD_VOTER,
-                Act.PROMOTE,
-                Act.DEMOTE,
-                Act.REMOVE,
-                Act.REPLACE,
-                Act.MOVE,
-                Act.PRIORITIZE);
+    private static ActionKind oneOfSeveral(Draws chance) {
+        List<ActionKind> acts = List.of(
+                ActionKind.ADD_LEARNER,
+                ActionKind.ADD_VOTER,
+                ActionKind.PROMOTE,
+                ActionKind.DEMOTE,
+                ActionKind.REMOVE,
+                ActionKind.REPLACE,
+                ActionKind.MOVE,
+                ActionKind.PRIORITIZE);
         return acts.get(chance.nextInt(acts.size()));
     }
 
     /** The context that all steps of one change share. */
     private record Step(int place, NodeId asked, List<String> words) {}
 
-    private void step(Act act, Wish wish, Step step, Draws chance) {
+    private void step(ActionKind act, TargetMembership intended, Step step, Draws chance) {
         switch (act) {
-            case ADD_LEARNER, ADD_VOTER -> add(wish, step, act == Act.ADD_VOTER, chance);
+            case ADD_LEARNER, ADD_VOTER -> add(intended, step, act == ActionKind.ADD_VOTER, chance);
             case PROMOTE ->
-                pick(wish.learners(), Optional.empty(), chance).ifPresent(id -> {
-                    wish.promote(id);
+                pick(intended.learners(), Optional.empty(), chance).ifPresent(id -> {
+                    intended.promote(id);
                     step.words.add("promote " + id);
                 });
             case DEMOTE ->
-                pick(wish.voters(), Optional.of(step.asked), chance).ifPresent(id -> {
-                    wish.demote(id);
+                pick(intended.voters(), Optional.of(step.asked), chance).ifPresent(id -> {
+                    intended.demote(id);
                     step.words.add("demote " + id);
                 });
-            case REMOVE -> remove(wish, step, chance);
+            case REMOVE -> remove(intended, step, chance);
             case REPLACE -> {
-                if (add(wish, step, true, chance)) {
-                    remove(wish, step, chance);
+                if (add(intended, step, true, chance)) {
+                    remove(intended, step, chance);
                 }
             }
             case MOVE ->
-                pick(wish.members().keySet(), Optional.empty(), chance).ifPresent(id -> {
+                pick(intended.members().keySet(), Optional.empty(), chance).ifPresent(id -> {
                     String address = SimulatedNetwork.address((int) id.value(), step.place);
-                    wish.alter(wish.member(id).withAddress(address));
+                    intended.alter(intended.member(id).withAddress(address));
                     step.words.add("move " + id + " to " + address);
                 });
             case PRIORITIZE ->
-                pick(wish.members().keySet(), Optional.empty(), chance).ifPresent(id -> {
+                pick(intended.members().keySet(), Optional.empty(), chance).ifPresent(id -> {
                     int priority = chance.nextInt(3);
-                    wish.alter(wish.member(id).withPriority(priority));
+                    intended.alter(intended.member(id).withPriority(priority));
                     step.words.add("give " + id + " priority " + priority);
                 });
             default -> throw new IllegalStateException(act + " is no step of a change");
         }
     }
 
-    private boolean add(Wish wish, Step step, boolean voter, Draws chance) {
+    private boolean add(TargetMembership intended, Step step, boolean voter, Draws chance) {
         List<SimulatedServer> others = new ArrayList<>(servers);
-        others.removeIf(server -> wish.members().containsKey(server.id())
-                || caretaker.soundness().isSpoilt(server)
+        others.removeIf(server -> intended.members().containsKey(server.id())
+                || supervisor.integrity().hasUnrepairedLoss(server)
                 || server.id().equals(step.asked));
         if (others.isEmpty()) {
             return false;
         }
         SimulatedServer server = others.get(chance.nextInt(others.size()));
         String address = SimulatedNetwork.address(server.number(), step.place);
-        wish.add(new Member(server.id(), address), voter);
+        intended.add(new Member(server.id(), address), voter);
         step.words.add("add " + server.id() + (voter ? " as a voter" : " as a learner"));
         return true;
     }
 
-    private static void remove(Wish wish, Step step, Draws chance) {
-        pick(wish.members().keySet(), Optional.of(step.asked), chance).ifPresent(id -> {
-            wish.remove(id);
+    private static void remove(TargetMembership intended, Step step, Draws chance) {
+        pick(intended.members().keySet(), Optional.of(step.asked), chance).ifPresent(id -> {
+            intended.remove(id);
             step.words.add("remove " + id);
         });
     }

@@ -109,7 +109,7 @@ final class RestoreEpisode {
 
     /** Until the clients' links heal, no command can change a count that is still to be read from the restored replica. */
     private void loseAllDisks() {
-        cluster.world.tell("all hosts", () -> "lose their disks");
+        cluster.world.log("all hosts", () -> "lose their disks");
         cluster.hosts.forEach(SimulatedHost::crash);
         cluster.hosts.forEach(cluster.clientLinks::cut);
         cluster.pass(cluster.links.heal() + draws.between(TIMEOUT / 2, 2 * TIMEOUT));

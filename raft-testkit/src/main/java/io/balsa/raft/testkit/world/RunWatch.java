@@ -39,30 +39,30 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     private final CoverageWatch counters;
     private final Coverage coverage;
     private final long[] latest; // by link: the highest sequence number delivered
-    private final Telling telling;
-    private final Mends mends;
-    private final Roster roster;
+    private final TraceWriter traceWriter;
+    private final RepairCounts repairs;
+    private final MembershipTracker tracker;
     private final Optional<FullReplay> replay;
     private final Plan plan;
     private @Nullable Nemesis nemesis;
     private @Nullable Operator operator;
 
-    RunWatch(World world, SafetyOracle oracle, CoverageWatch counters, Roster roster, Plan plan) {
+    RunWatch(World world, SafetyOracle oracle, CoverageWatch counters, MembershipTracker tracker, Plan plan) {
         int servers = plan.size();
         replay = plan.has(Trait.DURABLE) ? Optional.of(new FullReplay(plan.config())) : Optional.empty();
         this.plan = plan;
-        this.roster = roster;
+        this.tracker = tracker;
         this.world = world;
         this.oracle = oracle;
         this.counters = counters;
         coverage = counters.coverage();
-        telling = new Telling(world, servers);
-        mends = new Mends(coverage, oracle::isMending);
+        traceWriter = new TraceWriter(world, servers);
+        repairs = new RepairCounts(coverage, oracle::isUnderRepair);
         latest = new long[SimulatedNetwork.link(servers, servers) + 1];
     }
 
     /** Connects the fault injectors and operators that react to events. */
-    void tell(Nemesis itsNemesis, Operator itsOperator) {
+    void connect(Nemesis itsNemesis, Operator itsOperator) {
         nemesis = itsNemesis;
         operator = itsOperator;
     }
@@ -79,10 +79,10 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
 
     @Override
     public void onStart(SimulatedServer server, StoredState stored, List<EntryRun> runs) {
-        if (world.isTold()) {
-            telling.start(server, stored);
+        if (world.isTraced()) {
+            traceWriter.start(server, stored);
         }
-        roster.onStart(server.id(), stored);
+        tracker.onStart(server.id(), stored);
         oracle.onStart(server.id(), stored, runs);
         counters.onStart(server.id(), stored, runs);
     }
@@ -90,7 +90,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     @Override
     public void onRecovered(SimulatedServer server, Recovery recovery) {
         counters.onRecovered(recovery.cutBytes(), recovery.slotLost());
-        mends.onRecovered(server.id(), recovery);
+        repairs.onRecovered(server.id(), recovery);
         boolean rots = plan.faults().contains(Fault.BIT_ROT);
         if (plan.has(Trait.FILE_SNAPSHOTS)
                 && !rots
@@ -104,7 +104,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
 
     @Override
     public void onGone(SimulatedServer server) {
-        roster.onGone(server.id());
+        tracker.onGone(server.id());
         oracle.onCrash(server.id());
         oracle.fullCheck();
         counters.onCrash(server.id());
@@ -152,7 +152,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     @Override
     public void onSnapshotTaken(SimulatedServer server, SnapshotInfo snapshot) {
         world.note(snapshot.index());
-        world.tell(server, () -> "has taken a " + snapshot);
+        world.log(server, () -> "has taken a " + snapshot);
         oracle.onSnapshotTaken(server.id(), snapshot);
         counters.onSnapshotPublished(server.id(), snapshot);
     }
@@ -160,7 +160,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     @Override
     public void onSnapshotReceived(SimulatedServer server, SnapshotInfo snapshot) {
         world.note(snapshot.index());
-        world.tell(server, () -> "has received a " + snapshot);
+        world.log(server, () -> "has received a " + snapshot);
         oracle.onSnapshotReceived(server.id(), snapshot);
         counters.onSnapshotPublished(server.id(), snapshot);
     }
@@ -168,14 +168,14 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     @Override
     public void onRestored(SimulatedServer server, SnapshotInfo snapshot) {
         world.note(snapshot.index());
-        world.tell(server, () -> "is restored from a " + snapshot);
+        world.log(server, () -> "is restored from a " + snapshot);
         oracle.onRestored(server.id(), snapshot);
     }
 
     @Override
     public void onResumed(SimulatedServer server, LogPosition last) {
         world.note(last.index());
-        world.tell(server, () -> "resumes its database after " + last);
+        world.log(server, () -> "resumes its database after " + last);
         oracle.onResumed(server.id(), last);
         coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
     }
@@ -208,10 +208,10 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     @Override
     public void onReady(SimulatedServer server, RaftCore core, Ready ready) {
         world.note(ready.term() * 31 + ready.commitIndex());
-        if (world.isTold()) {
-            telling.ready(server, ready);
+        if (world.isTraced()) {
+            traceWriter.ready(server, ready);
         }
-        roster.onReady(server.id(), core, ready);
+        tracker.onReady(server.id(), core, ready);
         oracle.onReady(server.id(), core, ready);
         if (plan.has(Trait.VALIDATOR)) {
             InvalidCommands.checkAppended(server, ready);
@@ -235,8 +235,8 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
 
     @Override
     public void onDurable(SimulatedServer server, long number) {
-        mends.onDurable(server.id());
-        roster.onDurable(server.id(), number);
+        repairs.onDurable(server.id());
+        tracker.onDurable(server.id(), number);
         oracle.onDurable(server.id(), number);
         counters.onDurable(server.id(), number);
     }
@@ -251,7 +251,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
 
     @Override
     public void onFailed(SimulatedServer server, Throwable cause) {
-        nemesis().caretaker().onFailed(server, cause);
+        nemesis().supervisor().onFailed(server, cause);
     }
 
     @Override
@@ -265,7 +265,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
 
     @Override
     public void onSend(SimulatedServer server, Message message) {
-        world.tell(Story.Passage.SENT, message);
+        world.log(Trace.MessageEvent.SENT, message);
         oracle.onSent(message);
         counters.onSent(message);
         nemesis().onSent(message);
@@ -284,19 +284,19 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
         if (message instanceof NodeMessage beside) {
             counters.onDelivered(beside);
         }
-        world.tell(Story.Passage.DELIVERED, message);
+        world.log(Trace.MessageEvent.DELIVERED, message);
     }
 
     @Override
     public void onLost(Message message) {
         coverage.count(Counter.MESSAGES_DROPPED);
-        world.tell(Story.Passage.LOST, message);
+        world.log(Trace.MessageEvent.LOST, message);
     }
 
     @Override
     public void onRepeated(Message message) {
         coverage.count(Counter.MESSAGES_DUPLICATED);
-        world.tell(Story.Passage.REPEATED, message);
+        world.log(Trace.MessageEvent.REPEATED, message);
     }
 
     @Override
@@ -310,13 +310,13 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
                     coverage.count(Counter.LEADERS_ISOLATED);
                 }
             }
-            default -> world.tell("network", () -> "a cut stops messages: " + cut.shape());
+            default -> world.log("network", () -> "a cut stops messages: " + cut.shape());
         }
     }
 
     @Override
     public void onStopped(Message message) {
         coverage.count(Counter.MESSAGES_DROPPED);
-        world.tell(Story.Passage.STOPPED, message);
+        world.log(Trace.MessageEvent.STOPPED, message);
     }
 }

@@ -36,18 +36,18 @@ final class ServerDatabase {
             return;
         }
         if (setup.plan().has(Trait.FILE_SNAPSHOTS) && draws.chance(0.3)) {
-            server.troubles().cutPowerInPublication(1 + draws.nextInt(6));
+            server.diskFaults().cutPowerInPublication(1 + draws.nextInt(6));
         }
         if (!setup.plan().has(Trait.DURABLE)) {
             return;
         }
         rebuilds = draws.chance(0.07);
         if (draws.chance(0.07)) {
-            setup.world().tell(server, () -> "loses its database");
+            setup.world().log(server, () -> "loses its database");
             delete();
         }
         if (draws.chance(0.4)) {
-            server.troubles().cutPowerAt(STEPS.get(draws.nextInt(STEPS.size())));
+            server.diskFaults().cutPowerAt(STEPS.get(draws.nextInt(STEPS.size())));
         }
     }
 
@@ -80,7 +80,7 @@ final class ServerDatabase {
         if (database.size() > 0 && draws.chance(0.4)) {
             int lost = (int) draws.logUniform(1, database.size());
             database.truncate(database.size() - lost);
-            setup.world().tell(server, () -> "loses the last " + lost + " transactions of its database");
+            setup.world().log(server, () -> "loses the last " + lost + " transactions of its database");
             setup.coverage().count(Counter.DATABASE_TAILS_LOST);
         }
     }
@@ -95,8 +95,8 @@ final class ServerDatabase {
         if (step != SimulatedDatabase.Step.COMMIT || draws.chance(0.2)) {
             check();
         }
-        if (server.troubles().reaches(step)) {
-            setup.world().tell(server, () -> "loses power at " + step);
+        if (server.diskFaults().reaches(step)) {
+            setup.world().log(server, () -> "loses power at " + step);
             setup.coverage().count(step.crashes);
         }
         server.touchDisk();

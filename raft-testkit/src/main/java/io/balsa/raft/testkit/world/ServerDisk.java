@@ -39,7 +39,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
         syncFails = true;
     }
 
-    /** Whether the directory sync that publishes the next received snapshot fails. {@link #calm} does not reset it. */
+    /** Whether the directory sync that publishes the next received snapshot fails. {@link #endFaults} does not reset it. */
     void failReception(boolean fails) {
         receptionFails = fails;
     }
@@ -99,7 +99,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Disarms pending faults. Those that have fired keep their effect. */
-    void calm() {
+    void endFaults() {
         publicationsToCut = 0;
         cutStep = null;
         syncFails = false;

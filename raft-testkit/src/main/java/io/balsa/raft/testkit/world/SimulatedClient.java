@@ -15,7 +15,8 @@ import java.util.Optional;
 final class SimulatedClient {
 
     private static final long PATIENCE_NANOS = 3_000_000_000L;
-    private static final long CROWDS = 1_000_000_000L; // keeps the numbers of flood requests apart from those of steps
+    private static final long FLOOD_STEPS =
+            1_000_000_000L; // keeps the numbers of flood requests apart from those of steps
 
     private record Unanswered(SimulatedServer server, RaftNode node) {
 
@@ -32,7 +33,7 @@ final class SimulatedClient {
     private List<SimulatedServer> asked; // the servers that it sends to
     private final List<Unanswered> unanswered = new ArrayList<>();
     private long steps;
-    private long crowds;
+    private long floods;
     private long finished;
     private boolean working;
     private boolean stopped = true;
@@ -57,9 +58,9 @@ final class SimulatedClient {
         stopped = true;
     }
 
-    /** Enters the liveness phase: see {@link Decisions#FIRST_STEP_OF_PEACE}. */
-    void peace() {
-        steps = Decisions.FIRST_STEP_OF_PEACE - 1;
+    /** Enters the liveness phase: see {@link Decisions#FIRST_LIVENESS_STEP}. */
+    void beginLivenessPhase() {
+        steps = Decisions.FIRST_LIVENESS_STEP - 1;
     }
 
     /** Sends only to these servers from now on. A permanently partitioned server would never reply. */
@@ -78,12 +79,12 @@ final class SimulatedClient {
     }
 
     /** Floods this server with requests, in addition to the regular steps. */
-    void crowd(SimulatedServer server, Draws chance) {
+    void flood(SimulatedServer server, Draws chance) {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (!stopped && node.isPresent() && machine.isPresent()) {
-            long mine = CROWDS + ++crowds;
-            workload.crowd(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {}));
+            long mine = FLOOD_STEPS + ++floods;
+            workload.flood(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {}));
         }
     }
 

@@ -106,7 +106,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     // --- lifecycle ---
 
     void start() {
-        cluster.world.tell(this, () -> "starts");
+        cluster.world.log(this, () -> "starts");
         HostStorage storage = SharedFileStorage.builder(disk)
                 .segmentBytes(SEGMENT_BYTES)
                 .maxLiveBytes(MAX_LIVE_BYTES)
@@ -145,7 +145,7 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     /** Ends this host's faults, and restarts it or its stopped replicas. */
     void repair() {
-        faults.calm();
+        faults.endFaults();
         full = false;
         disk.capacity(Long.MAX_VALUE);
         cluster.pass(Math.max(pausedUntilNanos, backlogUntilNanos) - cluster.world.nowNanos());
@@ -177,14 +177,14 @@ final class SimulatedHost implements WorldScheduler.Host {
     }
 
     void pause(long nanos) {
-        cluster.world.tell(this, () -> "pauses for " + nanos / 1e9 + " s");
+        cluster.world.log(this, () -> "pauses for " + nanos / 1e9 + " s");
         pausedUntilNanos = Math.max(pausedUntilNanos, cluster.world.nowNanos() + nanos);
         cluster.hosts.forEach(peer -> cluster.network.clog(SimulatedNetwork.link(peer.number, number), nanos));
     }
 
     /** Delays only the consensus workers, as thousands of other groups would. */
     void delayConsensus(long nanos) {
-        cluster.world.tell(this, () -> "has a consensus backlog of " + nanos / 1e9 + " s");
+        cluster.world.log(this, () -> "has a consensus backlog of " + nanos / 1e9 + " s");
         backlogUntilNanos = Math.max(backlogUntilNanos, cluster.world.nowNanos() + nanos);
     }
 
@@ -209,7 +209,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     /** Ends the process. The peers' transports notice only if the machine keeps running. */
     void crash() {
         SimulatedDisk.Crash mode = draws.chance(0.3) ? SimulatedDisk.Crash.PROCESS_ONLY : CrashModes.any(draws);
-        cluster.world.tell(this, () -> "crashes: " + mode);
+        cluster.world.log(this, () -> "crashes: " + mode);
         crashes++;
         threads.kill();
         threads = new WorldScheduler(cluster.world, this);
@@ -265,7 +265,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     // --- the store ---
 
     void fillDisk() {
-        cluster.world.tell(this, () -> "has a full disk");
+        cluster.world.log(this, () -> "has a full disk");
         full = true;
         disk.capacity(disk.usedBytes());
     }
@@ -286,7 +286,7 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     void onFailure(Object where, Throwable cause) {
         boolean injected = (faults.isPowerless() || faults.hasHit())
-                && (cause instanceof SimulatedDisk.PowerCut || Causes.isOfDisk(cause));
+                && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isOfDisk(cause));
         if (!injected) {
             cluster.fail(where, cause);
         }

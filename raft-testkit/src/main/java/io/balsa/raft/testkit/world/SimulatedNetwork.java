@@ -11,7 +11,7 @@ import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fates;
-import io.balsa.raft.testkit.plan.Weather;
+import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
@@ -70,7 +70,7 @@ final class SimulatedNetwork {
     private final long[] @Nullable [] sent; // by link and kind
     private final long[] lastArrival; // by link
     private final long[] numbered; // by link
-    private final long[] beforePeace; // by link: the last sequence number before the faults ended
+    private final long[] lastBeforeHealing; // by link: the last sequence number before the faults ended
     private final long[] cloggedUntil; // by link
     private final @Nullable String[] onlyAddresses; // by server; null while it listens on all its addresses
     private final @Nullable ByteBuffer[] lastFrames; // by link
@@ -79,7 +79,7 @@ final class SimulatedNetwork {
     private boolean fair;
     private long highestDelayedTerm;
 
-    SimulatedNetwork(World world, Fates fates, Weather weather, int servers, Watcher watcher) {
+    SimulatedNetwork(World world, Fates fates, NetworkProfile networkProfile, int servers, Watcher watcher) {
         this.world = world;
         this.fates = fates;
         this.watcher = watcher;
@@ -90,9 +90,9 @@ final class SimulatedNetwork {
         lastArrival = new long[links];
         lastFrames = new ByteBuffer[links];
         numbered = new long[links];
-        beforePeace = new long[links];
+        lastBeforeHealing = new long[links];
         cloggedUntil = new long[links];
-        inOrder = weather.inOrder();
+        inOrder = networkProfile.inOrder();
     }
 
     /** The link from one server to another. */
@@ -139,7 +139,7 @@ final class SimulatedNetwork {
     }
 
     /** Heals the links of this cut. */
-    void mend(Cut cut) {
+    void heal(Cut cut) {
         cuts.remove(cut);
     }
 
@@ -157,9 +157,9 @@ final class SimulatedNetwork {
      * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for leadership transfer
      * requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
      */
-    void calm() {
+    void endFaults() {
         if (!fair) {
-            System.arraycopy(numbered, 0, beforePeace, 0, numbered.length);
+            System.arraycopy(numbered, 0, lastBeforeHealing, 0, numbered.length);
         }
         fair = true;
         cuts.clear();
@@ -195,10 +195,10 @@ final class SimulatedNetwork {
     }
 
     /** Falsely reports to a server that a peer's process is gone. */
-    void bury(int server, NodeId peer) {
+    void reportGone(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
-            end.bury(peer);
+            end.reportGone(peer);
         }
     }
 
@@ -215,7 +215,7 @@ final class SimulatedNetwork {
             if (!fate.lost()) {
                 world.in(fate.delayNanos(), () -> {
                     if (ends[server] == null && isOpen(link) && isOpen(back)) {
-                        bury(told, new NodeId(server));
+                        reportGone(told, new NodeId(server));
                     }
                 });
             }
@@ -224,7 +224,7 @@ final class SimulatedNetwork {
 
     private Fate fate(int link, int kind) {
         if (fair) {
-            return Fate.arrives(Weather.FAIR.mostDelayNanos());
+            return Fate.arrives(NetworkProfile.FAIR.mostDelayNanos());
         }
         long[] byKind = sent[link];
         if (byKind == null) {
@@ -286,7 +286,7 @@ final class SimulatedNetwork {
         long arrival = Math.max(now + drawn, cloggedUntil[link]);
         if (inOrder || fair) {
             arrival = Math.max(arrival, lastArrival[link]);
-            lastArrival[link] = drawn > Weather.LATE_NANOS ? lastArrival[link] : arrival;
+            lastArrival[link] = drawn > NetworkProfile.LATE_NANOS ? lastArrival[link] : arrival;
         }
         return arrival - now;
     }
@@ -301,7 +301,7 @@ final class SimulatedNetwork {
     }
 
     private void deliver(int link, @Nullable String advertised, ByteBuffer payload, Message message, long number) {
-        if (message instanceof TimeoutNow && number <= beforePeace[link]) {
+        if (message instanceof TimeoutNow && number <= lastBeforeHealing[link]) {
             watcher.onLost(message);
             return;
         }
@@ -317,7 +317,7 @@ final class SimulatedNetwork {
         }
         End end = ends[link % MAX_SERVERS];
         if (end != null) {
-            if (number <= beforePeace[link] && !(message instanceof PreVote || message instanceof RequestVote)) {
+            if (number <= lastBeforeHealing[link] && !(message instanceof PreVote || message instanceof RequestVote)) {
                 highestDelayedTerm = Math.max(highestDelayedTerm, message.term());
             }
             watcher.onDelivered(message, link, number);
@@ -402,7 +402,7 @@ final class SimulatedNetwork {
             }
         }
 
-        void bury(NodeId peer) {
+        void reportGone(NodeId peer) {
             Receiver listener = receiver;
             if (listener != null && addresses.isMember(peer)) {
                 listener.onGone(peer);

@@ -154,7 +154,7 @@ final class SimulatedReplica implements Probe {
 
     /** Makes the consensus agent throw, without any message that would wake the peers. */
     void fail() {
-        cluster.world.tell(this, () -> "fails");
+        cluster.world.log(this, () -> "fails");
         failing = true;
         running = false;
         node.batching(cluster.plan.config().batching());
@@ -196,7 +196,7 @@ final class SimulatedReplica implements Probe {
     }
 
     boolean isUnderRepair() {
-        return oracle.isMending(id);
+        return oracle.isUnderRepair(id);
     }
 
     /** How many snapshots it has taken or received. */
@@ -220,17 +220,17 @@ final class SimulatedReplica implements Probe {
         }
         oracle.onStep(id, core, input);
         if (input instanceof Input.FromHost fromHost) {
-            cluster.world.tell(this, input::toString);
+            cluster.world.log(this, input::toString);
             onFromHost(fromHost);
         } else if (input instanceof Input.Received received) {
-            cluster.world.tell(Story.Passage.DELIVERED, received.message());
+            cluster.world.log(Trace.MessageEvent.DELIVERED, received.message());
         }
     }
 
     private void onFromHost(Input.FromHost input) {
         if (input instanceof Input.SpaceNeeded) {
             cluster.coverage.count(HostCounter.COMPACTIONS);
-        } else if (input instanceof Input.Crowded crowd && crowd.crowded()) {
+        } else if (input instanceof Input.Crowded flood && flood.crowded()) {
             cluster.coverage.count(HostCounter.CROWDED);
         } else if (input instanceof Input.ElectionsAllowed turn) {
             if (turn.allowed()) {
@@ -246,7 +246,7 @@ final class SimulatedReplica implements Probe {
     public void onReady(RaftCore core, Ready ready) {
         cluster.world.note(ready.term() * 31 + ready.commitIndex());
         for (Notice notice : ready.notices()) {
-            cluster.world.tell(this, notice::toString);
+            cluster.world.log(this, notice::toString);
             if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
                 cluster.coverage.count(Counter.ELECTIONS_WON);
             }
@@ -299,14 +299,14 @@ final class SimulatedReplica implements Probe {
 
     @Override
     public void onResumed(LogPosition last) {
-        cluster.world.tell(this, () -> "resumes its database after " + last);
+        cluster.world.log(this, () -> "resumes its database after " + last);
         cluster.coverage.count(HostCounter.DATABASES_RESUMED);
         oracle.onResumed(id, last);
     }
 
     @Override
     public void onSnapshotTaken(SnapshotInfo snapshot) {
-        cluster.world.tell(this, () -> "has taken a " + snapshot);
+        cluster.world.log(this, () -> "has taken a " + snapshot);
         cluster.coverage.count(Counter.SNAPSHOTS_TAKEN);
         onPublished(snapshot);
         oracle.onSnapshotTaken(id, snapshot);
@@ -370,7 +370,7 @@ final class SimulatedReplica implements Probe {
                 peersOnlyInLog = isAloneIn(
                                 found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()))
                         || found.memberships().stream().anyMatch(entry -> isAloneIn(Membership.decode(entry.data())));
-                if (oracle.isMending(id)) {
+                if (oracle.isUnderRepair(id)) {
                     cluster.coverage.count(HostCounter.REPAIRS);
                 }
                 return found;

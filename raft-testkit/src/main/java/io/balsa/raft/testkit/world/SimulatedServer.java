@@ -41,9 +41,9 @@ final class SimulatedServer {
      * A failed start.
      *
      * @param cause the storage's exception
-     * @param inTrouble whether an injected disk fault explains it
+     * @param hasDiskFault whether an injected disk fault explains it
      */
-    record Refusal(StorageException cause, boolean inTrouble) {
+    record Refusal(StorageException cause, boolean hasDiskFault) {
 
         /** A description for the trace. */
         String reason() {
@@ -74,12 +74,12 @@ final class SimulatedServer {
     private final Setup setup;
     private final int number;
     private final NodeId id;
-    private final ServerDisk troubles;
+    private final ServerDisk diskFaults;
     private final ServerClock clock;
     private final Draws draws;
     private final ServerDatabase database;
     private SimulatedDisk disk;
-    private Membership founding; // passed at every start, whatever the disk holds
+    private Membership initialMembership; // passed at every start, whatever the disk holds
     private @Nullable NodeRuntime node;
     private @Nullable WorldScheduler agents;
     private @Nullable StateMachine machine;
@@ -94,7 +94,7 @@ final class SimulatedServer {
     private boolean syncing;
     private boolean starting;
     private boolean closing;
-    private int lives;
+    private int incarnations;
     private int disks = 1;
     private long storeId;
 
@@ -103,9 +103,11 @@ final class SimulatedServer {
         this.setup = setup;
         this.number = number;
         id = new NodeId(number);
-        troubles = new ServerDisk(Draws.stream(setup.plan.seed(), "disk of " + id));
-        disk = new SimulatedDisk("disk of " + id, troubles);
-        founding = setup.plan.founding().contains(id) ? setup.plan.founding() : seedsAmong(setup.plan.founding());
+        diskFaults = new ServerDisk(Draws.stream(setup.plan.seed(), "disk of " + id));
+        disk = new SimulatedDisk("disk of " + id, diskFaults);
+        initialMembership = setup.plan.initialMembership().contains(id)
+                ? setup.plan.initialMembership()
+                : seedsAmong(setup.plan.initialMembership());
         draws = Draws.stream(setup.plan.seed(), "server " + id);
         int drift = setup.plan.driftPpm();
         clock = new ServerClock(setup.world, draws.between(0, 1L << 40), (int) draws.between(-drift, drift));
@@ -123,7 +125,7 @@ final class SimulatedServer {
 
     /** Whether it joins the cluster rather than bootstrapping it. */
     boolean joins() {
-        return !founding.contains(id);
+        return !initialMembership.contains(id);
     }
 
     /** The time on its own clock. */
@@ -150,16 +152,16 @@ final class SimulatedServer {
      * Replaces the disk with an empty one. The server must be down.
      *
      * @param joins whether it restarts as a joining node; a server outside the initial membership always does
-     * @param greeting the members from which its seeds are chosen
+     * @param seedMembers the members from which its seeds are chosen
      */
-    void wipe(boolean joins, Membership greeting) {
+    void wipe(boolean joins, Membership seedMembers) {
         disks++;
         database.delete();
-        disk = new SimulatedDisk("disk " + disks + " of " + id, troubles);
+        disk = new SimulatedDisk("disk " + disks + " of " + id, diskFaults);
         storeId = 0;
         newestSnapshot = LogPosition.ZERO;
-        boolean founds = !joins && setup.plan.founding().contains(id);
-        founding = founds ? setup.plan.founding() : seedsAmong(greeting);
+        boolean founds = !joins && setup.plan.initialMembership().contains(id);
+        initialMembership = founds ? setup.plan.initialMembership() : seedsAmong(seedMembers);
     }
 
     /** A joining node is given all voters, or in half of the cases only one, which need not be the leader. */
@@ -188,7 +190,7 @@ final class SimulatedServer {
     /** One of this running server's snapshots as a single message; empty if it is gone or corrupt. */
     Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
         try {
-            return troubles.withoutFaults(() -> Objects.requireNonNull(files)
+            return diskFaults.withoutFaults(() -> Objects.requireNonNull(files)
                     .openSnapshot(last)
                     .map(source -> {
                         try (source) {
@@ -218,8 +220,8 @@ final class SimulatedServer {
     }
 
     /** Its disk faults. */
-    ServerDisk troubles() {
-        return troubles;
+    ServerDisk diskFaults() {
+        return diskFaults;
     }
 
     /** The node, while the process runs and has not failed. */
@@ -239,7 +241,7 @@ final class SimulatedServer {
     }
 
     /** Whether its process has paused since then. */
-    boolean hasStoodStillSince(long nanos) {
+    boolean hasPausedSince(long nanos) {
         return frozenUntilNanos > nanos;
     }
 
@@ -260,15 +262,15 @@ final class SimulatedServer {
 
     /** Whether its machine has no power, so that it is about to crash. */
     boolean isPowerless() {
-        return troubles.isPowerless();
+        return diskFaults.isPowerless();
     }
 
     /** Whether an injected disk fault justifies a start that fails with this cause. */
     private boolean mayRefuse(Throwable cause) {
-        return troubles.hasHit() || lacksRoom(cause);
+        return diskFaults.hasHit() || lacksSpace(cause);
     }
 
-    private boolean lacksRoom(Throwable cause) {
+    private boolean lacksSpace(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (full && NO_SPACE.equals(reason.getMessage())) {
                 return true;
@@ -289,8 +291,8 @@ final class SimulatedServer {
      */
     Optional<Refusal> start() {
         failed = false;
-        lives++;
-        Draws chance = Draws.stream(setup.plan.seed(), "life " + lives + " of " + id);
+        incarnations++;
+        Draws chance = Draws.stream(setup.plan.seed(), "life " + incarnations + " of " + id);
         WorldScheduler scheduler = new WorldScheduler(setup.world, new OwnHost());
         FileStorage storage = FileStorage.builder(disk)
                 .segmentBytes(setup.plan.sizes().segmentBytes())
@@ -300,7 +302,7 @@ final class SimulatedServer {
         NodeParts parts = new NodeParts(
                 "simulated",
                 id,
-                founding,
+                initialMembership,
                 host(fresh),
                 new WatchedStorage(storage, this, setup.watcher, setup.coverage),
                 setup.network.transport(),
@@ -353,7 +355,7 @@ final class SimulatedServer {
         disk.crash(mode, draws);
         database.crash();
         if (setup.plan.has(Trait.FILE_SNAPSHOTS)
-                && troubles.withoutFaults(() -> SimulatedCheckpoints.hasFilesInOldFormat(disk))) {
+                && diskFaults.withoutFaults(() -> SimulatedCheckpoints.hasFilesInOldFormat(disk))) {
             throw new Violation("P5", this + " stores a file set under storage format 1");
         }
     }
@@ -412,7 +414,7 @@ final class SimulatedServer {
     }
 
     private void kill() {
-        troubles.restarted();
+        diskFaults.restarted();
         WorldScheduler running = agents;
         if (running != null) {
             running.kill();
@@ -446,9 +448,9 @@ final class SimulatedServer {
     }
 
     /** Limits the free disk space. */
-    void fill(long roomBytes) {
+    void fill(long freeBytes) {
         full = true;
-        disk.capacity(disk.usedBytes() + roomBytes);
+        disk.capacity(disk.usedBytes() + freeBytes);
     }
 
     /** Lifts the limit on disk space. */

@@ -30,8 +30,8 @@ final class WatchedStorage extends ForwardingStorage {
     }
 
     @Override
-    public StoredState open(NodeIdentity identity, Membership founding) {
-        StoredState found = storage.open(identity, founding);
+    public StoredState open(NodeIdentity identity, Membership initialMembership) {
+        StoredState found = storage.open(identity, initialMembership);
         watcher.onStart(server, found, entriesOf(found));
         storage.recovery().ifPresent(recovery -> watcher.onRecovered(server, recovery));
         return found;
@@ -53,12 +53,12 @@ final class WatchedStorage extends ForwardingStorage {
     public void sync() {
         server.whileDiskSyncs();
         storage.sync();
-        server.troubles().onSynced();
+        server.diskFaults().onSynced();
     }
 
     @Override
     public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-        if (server.troubles().hasFailedReception()) {
+        if (server.diskFaults().hasFailedReception()) {
             throw new Violation("L3", server + " receives a snapshot again after a failed sync, which cannot succeed");
         }
         return new Receiving(storage.receiveSnapshot(announced), coverage);

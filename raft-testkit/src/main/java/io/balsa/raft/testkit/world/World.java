@@ -59,7 +59,7 @@ public final class World {
     private final PriorityQueue<Event> soon = new PriorityQueue<>();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
     private final Draws ties;
-    private final Optional<Story> story;
+    private final Optional<Trace> trace;
     private long nowNanos;
     private long numbered;
     private long happened;
@@ -68,11 +68,11 @@ public final class World {
     /**
      * Creates a world at time zero with no events.
      *
-     * @param story receives the trace, if one is wanted
+     * @param trace receives the trace, if one is wanted
      */
-    public World(Draws ties, Optional<Story> story) {
+    public World(Draws ties, Optional<Trace> trace) {
         this.ties = ties;
-        this.story = story;
+        this.trace = trace;
     }
 
     /** The virtual time, in nanoseconds since the start of the run. */
@@ -135,21 +135,21 @@ public final class World {
     }
 
     /** Whether a trace is being recorded. */
-    public boolean isTold() {
-        return story.isPresent();
+    public boolean isTraced() {
+        return trace.isPresent();
     }
 
     /** Adds an event to the trace, if there is one. */
-    public void tell(Object who, Supplier<String> what) {
-        if (story.isPresent()) {
-            story.get().tell(nowNanos, who.toString(), what.get());
+    public void log(Object who, Supplier<String> what) {
+        if (trace.isPresent()) {
+            trace.get().log(nowNanos, who.toString(), what.get());
         }
     }
 
     /** Adds a message event to the trace, if there is one. */
-    public void tell(Story.Passage passage, Message message) {
-        if (story.isPresent()) {
-            story.get().tell(nowNanos, passage, message);
+    public void log(Trace.MessageEvent passage, Message message) {
+        if (trace.isPresent()) {
+            trace.get().log(nowNanos, passage, message);
         }
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.testkit.conformance.Mistake.MemoryUnderTest;
+import io.balsa.raft.testkit.conformance.StorageBug.MemoryUnderTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("The conformance suite")
 class StorageConformanceTest {
 
-    private static final StorageUnderTest SIMULATED = new OnSimulatedDisk(Mistake::fileStorage);
+    private static final StorageUnderTest SIMULATED = new OnSimulatedDisk(StorageBug::fileStorage);
 
     @TempDir
     Path parent;
@@ -36,7 +36,7 @@ class StorageConformanceTest {
     @TestFactory
     @DisplayName("on a storage in memory")
     Stream<DynamicTest> inMemory() {
-        return promisesOf(MemoryUnderTest.SOUND);
+        return promisesOf(MemoryUnderTest.CORRECT);
     }
 
     @TestFactory
@@ -54,26 +54,26 @@ class StorageConformanceTest {
         return promisesOf(SIMULATED);
     }
 
-    static Stream<Mistake> mistakes() {
+    static Stream<StorageBug> mistakes() {
         return Stream.of(
-                        OpeningMistakes.ALL,
-                        LogMistakes.ALL,
-                        ReadingMistakes.ALL,
-                        SnapshotMistakes.ALL,
-                        InstallingMistakes.ALL,
-                        CrashMistakes.ALL,
-                        RoomMistakes.ALL)
+                        OpenBugs.ALL,
+                        LogBugs.ALL,
+                        ReadBugs.ALL,
+                        SnapshotBugs.ALL,
+                        InstallBugs.ALL,
+                        CrashBugs.ALL,
+                        DiskSpaceBugs.ALL)
                 .flatMap(List::stream);
     }
 
     @ParameterizedTest
     @MethodSource("mistakes")
     @DisplayName("finds one mistake for each promise, and names the promise that is broken")
-    void findsTheMistake(Mistake mistake) {
-        StoragePromise promise = promise(mistake.promise());
+    void findsTheBug(StorageBug bug) {
+        StoragePromise promise = promise(bug.promise());
 
         assertThatExceptionOfType(BrokenPromiseError.class)
-                .isThrownBy(() -> promise.check(mistake.storage()))
+                .isThrownBy(() -> promise.check(bug.storage()))
                 .withMessageStartingWith(promise.name() + " is broken: " + promise.sentence())
                 .satisfies(e -> assertThat(e.promise()).isEqualTo(promise.name()));
     }
@@ -87,12 +87,12 @@ class StorageConformanceTest {
 
     @Test
     @DisplayName("knows a mistake for every promise")
-    void everyPromiseHasItsMistake() {
+    void everyPromiseHasABug() {
         List<String> promises =
                 StorageConformance.promises().stream().map(StoragePromise::name).toList();
 
         assertThat(promises).doesNotHaveDuplicates();
-        assertThat(mistakes().map(Mistake::promise)).containsExactlyInAnyOrderElementsOf(promises);
+        assertThat(mistakes().map(StorageBug::promise)).containsExactlyInAnyOrderElementsOf(promises);
     }
 
     @Test
@@ -119,13 +119,13 @@ class StorageConformanceTest {
     @Test
     @DisplayName("can be run as a whole, and then reports the first promise that is broken, with the others")
     void runsAsAWhole() {
-        StorageConformance.assertKept(MemoryUnderTest.SOUND);
+        StorageConformance.assertKept(MemoryUnderTest.CORRECT);
 
-        Mistake mistake = mistakes()
+        StorageBug bug = mistakes()
                 .filter(m -> m.promise().equals("term-and-vote-are-kept"))
                 .findFirst()
                 .orElseThrow();
-        assertThatThrownBy(() -> StorageConformance.assertKept(mistake.storage()))
+        assertThatThrownBy(() -> StorageConformance.assertKept(bug.storage()))
                 .isInstanceOf(BrokenPromiseError.class)
                 .hasMessageStartingWith("term-and-vote-are-kept is broken")
                 .satisfies(e -> assertThat(e.getSuppressed()).isNotEmpty());

@@ -26,8 +26,8 @@ public class Wrapped implements Storage {
     }
 
     @Override
-    public StoredState open(NodeIdentity identity, Membership founding) {
-        StoredState state = inner.open(identity, founding);
+    public StoredState open(NodeIdentity identity, Membership initialMembership) {
+        StoredState state = inner.open(identity, initialMembership);
         isClosed = false;
         return state;
     }

@@ -38,7 +38,7 @@ class SnapshotCountsTest {
         return new SnapshotInfo(new LogPosition(index, term), 0, cluster.membership, 20, 1);
     }
 
-    private InstallSnapshot piece(long term, NodeId from, SnapshotInfo of, int offset, int length) {
+    private InstallSnapshot chunk(long term, NodeId from, SnapshotInfo of, int offset, int length) {
         return new InstallSnapshot(term, from, N3, of, offset, SnapshotBytes.of(ByteBuffer.allocate(length)));
     }
 
@@ -70,12 +70,12 @@ class SnapshotCountsTest {
     @DisplayName("those that were sent to their end, each once")
     void sent() {
         SnapshotInfo snapshot = snapshot(5, 1);
-        cluster.watch.onSent(piece(1, N1, snapshot, 0, 0));
-        cluster.watch.onSent(piece(1, N1, snapshot, 0, 10));
+        cluster.watch.onSent(chunk(1, N1, snapshot, 0, 0));
+        cluster.watch.onSent(chunk(1, N1, snapshot, 0, 10));
         assertThat(count(Counter.SNAPSHOTS_SENT)).isZero();
 
-        cluster.watch.onSent(piece(1, N1, snapshot, 10, 10));
-        cluster.watch.onSent(piece(1, N1, snapshot, 10, 10)); // resent, as no reply came
+        cluster.watch.onSent(chunk(1, N1, snapshot, 10, 10));
+        cluster.watch.onSent(chunk(1, N1, snapshot, 10, 10)); // resent, as no reply came
         assertThat(count(Counter.SNAPSHOTS_SENT)).isEqualTo(1);
         assertThat(count(Counter.SNAPSHOTS_RESUMED)).isZero();
     }
@@ -84,15 +84,15 @@ class SnapshotCountsTest {
     @DisplayName("those with which another leader went on, or the same after the follower had crashed")
     void resumed() {
         SnapshotInfo snapshot = snapshot(5, 1);
-        cluster.watch.onSent(piece(1, N1, snapshot, 0, 5));
-        cluster.watch.onSent(piece(2, N2, snapshot, 5, 5));
-        cluster.watch.onSent(piece(2, N2, snapshot, 10, 5));
+        cluster.watch.onSent(chunk(1, N1, snapshot, 0, 5));
+        cluster.watch.onSent(chunk(2, N2, snapshot, 5, 5));
+        cluster.watch.onSent(chunk(2, N2, snapshot, 10, 5));
         assertThat(count(Counter.SNAPSHOTS_RESUMED)).isEqualTo(1);
 
         cluster.starts(3, HardState.INITIAL);
-        cluster.watch.onSent(piece(2, N2, snapshot, 15, 5));
+        cluster.watch.onSent(chunk(2, N2, snapshot, 15, 5));
         cluster.starts(3, HardState.INITIAL);
-        cluster.watch.onSent(piece(2, N2, snapshot, 0, 5)); // from the beginning
+        cluster.watch.onSent(chunk(2, N2, snapshot, 0, 5)); // from the beginning
         assertThat(count(Counter.SNAPSHOTS_RESUMED)).isEqualTo(2);
     }
 
@@ -100,10 +100,10 @@ class SnapshotCountsTest {
     @DisplayName("pieces that came too late to be of use")
     void stale() {
         RaftCore core = cluster.core(3, 2, 0);
-        cluster.watch.onStep(N3, core, new Input.Received(piece(2, N1, snapshot(5, 1), 0, 5)));
+        cluster.watch.onStep(N3, core, new Input.Received(chunk(2, N1, snapshot(5, 1), 0, 5)));
         assertThat(count(Counter.SNAPSHOTS_STALE)).isZero();
 
-        cluster.watch.onStep(N3, core, new Input.Received(piece(1, N1, snapshot(5, 1), 0, 5)));
+        cluster.watch.onStep(N3, core, new Input.Received(chunk(1, N1, snapshot(5, 1), 0, 5)));
         assertThat(count(Counter.SNAPSHOTS_STALE)).isEqualTo(1);
     }
 
@@ -113,11 +113,11 @@ class SnapshotCountsTest {
         RaftCore core = cluster.core(3, 2, 8);
         cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));
 
-        cluster.watch.onStep(N3, core, new Input.Received(piece(2, N1, snapshot(8, 2), 0, 5)));
-        cluster.watch.onStep(N3, core, new Input.Received(piece(1, N2, snapshot(5, 1), 0, 5)));
+        cluster.watch.onStep(N3, core, new Input.Received(chunk(2, N1, snapshot(8, 2), 0, 5)));
+        cluster.watch.onStep(N3, core, new Input.Received(chunk(1, N2, snapshot(5, 1), 0, 5)));
         assertThat(count(Counter.SNAPSHOTS_BEHIND_TAIL)).isZero();
 
-        cluster.watch.onStep(N3, core, new Input.Received(piece(2, N1, snapshot(5, 2), 0, 5)));
+        cluster.watch.onStep(N3, core, new Input.Received(chunk(2, N1, snapshot(5, 2), 0, 5)));
         assertThat(count(Counter.SNAPSHOTS_BEHIND_TAIL)).isEqualTo(1);
     }
 
@@ -126,7 +126,7 @@ class SnapshotCountsTest {
     void insideTheTail() {
         RaftCore core = cluster.core(3, 2, 8);
         cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));
-        Input chunk = new Input.Received(piece(2, N1, snapshot(5, core.termAt(5)), 0, 5));
+        Input chunk = new Input.Received(chunk(2, N1, snapshot(5, core.termAt(5)), 0, 5));
 
         cluster.watch.onStep(N3, core, chunk);
         core.step(chunk);

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.mutants;
 
-import io.balsa.raft.testkit.plan.Act;
+import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation in which it shows
- *   # needs: optional; a Fault, Act or Trait without which a seed is not worth running, or HOSTS for multi-group runs
+ *   # needs: optional; a Fault, ActionKind or Trait without which a seed is not worth running, or HOSTS for multi-group runs
  * </pre>
  *
  * @param name number and short name; the numbers below 60 are those of the project's list of bugs that others have had
@@ -100,7 +100,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
 
     private boolean suits(long seed) {
         Plan plan = Plan.of(seed);
-        boolean isLongAndCalm = plan.isGentle() || plan.tempo().stability();
+        boolean isLongAndCalm = plan.isGentle() || plan.timing().stability();
         if (isLongAndCalm && !of("breaks").contains("L4") && !of("breaks").contains("L6")) {
             return false; // costs several other seeds, for the sake of those two invariants
         }
@@ -111,8 +111,8 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
         if (Stream.of(Trait.values()).anyMatch(trait -> trait.name().equals(needs))) {
             return plan.has(Trait.valueOf(needs));
         }
-        return Stream.of(Act.values()).anyMatch(act -> act.name().equals(needs))
-                ? plan.upkeep().acts().contains(Act.valueOf(needs))
+        return Stream.of(ActionKind.values()).anyMatch(act -> act.name().equals(needs))
+                ? plan.operatorProfile().acts().contains(ActionKind.valueOf(needs))
                 : plan.faults().contains(Fault.valueOf(needs));
     }
 

@@ -30,9 +30,9 @@ class CatchUpRulesTest {
 
     private static final Membership LEARNS = members(new long[] {1}, new long[0], new long[] {2});
 
-    private final CommittedLog canon = new CommittedLog(LEARNS);
-    private final ServerView leader = new ServerView(N1, Optional.empty(), canon, LEARNS);
-    private final ServerView learner = new ServerView(N2, Optional.empty(), canon, LEARNS);
+    private final CommittedLog committedLog = new CommittedLog(LEARNS);
+    private final ServerView leader = new ServerView(N1, Optional.empty(), committedLog, LEARNS);
+    private final ServerView learner = new ServerView(N2, Optional.empty(), committedLog, LEARNS);
 
     @BeforeEach
     void lead() {
@@ -60,9 +60,9 @@ class CatchUpRulesTest {
     }
 
     private void losesAllAfter(long last) {
-        LogMirror held = new LogMirror(canon, new MembershipRows.Row(0, LEARNS));
+        LogMirror held = new LogMirror(committedLog, new MembershipRows.Row(0, LEARNS));
         held.copyFrom(learner.store().log);
-        learner.store().log.copyFrom(new LogMirror(canon, new MembershipRows.Row(0, LEARNS)));
+        learner.store().log.copyFrom(new LogMirror(committedLog, new MembershipRows.Row(0, LEARNS)));
         learnerHas(last);
         learner.store().damaged(new LogPosition(9, 1), held);
     }
@@ -107,7 +107,7 @@ class CatchUpRulesTest {
 
     @Test
     @DisplayName("nothing, where that had all, and the leader cannot know yet that its disk lost some")
-    void hasLostUntold() {
+    void hasUnreportedLoss() {
         learnerHas(9);
         acknowledges(9);
         losesAllAfter(3);
@@ -117,7 +117,7 @@ class CatchUpRulesTest {
 
     @Test
     @DisplayName("L6: one that has told what it lost, also when it has some of that again")
-    void hasToldOfItsLoss() {
+    void hasReportedItsLoss() {
         learnerHas(9);
         acknowledges(9);
         losesAllAfter(3);

@@ -205,7 +205,7 @@ class ElectionRulesTest {
         private RealServer withStalledDisk(Duration maxSyncDelay) {
             RaftConfig known = RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
             RealServer server = new RealServer(known, RealServer.options(0, TIMEOUT));
-            server.diskStandsStill();
+            server.stallDisk();
             followsOther(server); // in a new term, which must be written
             return server;
         }

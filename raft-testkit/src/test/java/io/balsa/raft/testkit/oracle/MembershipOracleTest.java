@@ -91,7 +91,7 @@ class MembershipOracleTest {
                     "M1",
                     () -> stage.step(N1)
                             .appends(change(2, 1, FOUR))
-                            .goesBy(stage.founding)
+                            .goesBy(stage.initialMembership)
                             .unsynced());
         }
 
@@ -140,7 +140,9 @@ class MembershipOracleTest {
 
             assertViolates(
                     "M2",
-                    () -> stage.step(N1).appends(change(3, 1, stage.founding)).unsynced());
+                    () -> stage.step(N1)
+                            .appends(change(3, 1, stage.initialMembership))
+                            .unsynced());
         }
     }
 
@@ -157,13 +159,13 @@ class MembershipOracleTest {
         @Test
         @DisplayName("a voter that is known by another store at once: it is another voter")
         void anotherStore() {
-            Membership known = Stage.withStore(stage.founding, N2, 22);
+            Membership known = Stage.withStore(stage.initialMembership, N2, 22);
             stage.step(N3).term(1).appends(noOp(1, 1), change(2, 1, known)).unsynced();
 
             assertViolates(
                     "M3",
                     () -> stage.step(N3)
-                            .appends(change(3, 1, Stage.withStore(stage.founding, N2, 23)))
+                            .appends(change(3, 1, Stage.withStore(stage.initialMembership, N2, 23)))
                             .unsynced());
         }
 
@@ -321,7 +323,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("L1: who is told that it was removed, though no such membership is committed")
-        void falselyTold() {
+        void falseRemovalNotice() {
             removed();
             stage.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
 

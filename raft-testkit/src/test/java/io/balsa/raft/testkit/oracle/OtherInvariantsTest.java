@@ -168,7 +168,7 @@ class OtherInvariantsTest {
 
     @Nested
     @DisplayName("A1:")
-    class Lives {
+    class Incarnations {
 
         private final Stage stage = Stage.of(3, 0);
 

@@ -41,7 +41,7 @@ final class RealServer {
     final RaftCore core;
     private final List<Ready> unsynced = new ArrayList<>();
     private long nowNanos;
-    private boolean diskStandsStill;
+    private boolean stallDisk;
 
     /** Takes the oracle's settings, the core's options, and each server's election priority. */
     RealServer(RaftConfig known, CoreOptions options, int... priorities) {
@@ -72,8 +72,8 @@ final class RealServer {
     }
 
     /** From now on nothing that it writes becomes durable. */
-    void diskStandsStill() {
-        diskStandsStill = true;
+    void stallDisk() {
+        stallDisk = true;
     }
 
     void passes(long nanos) {
@@ -102,7 +102,7 @@ final class RealServer {
             oracle.onReady(SELF, core, ready);
             ready.messages().forEach(oracle::onSent);
             unsynced.add(ready);
-            if (!diskStandsStill) {
+            if (!stallDisk) {
                 sync();
             }
         }

@@ -69,7 +69,7 @@ class SafetyOracleTest {
 
     @Test
     @DisplayName("S1: who speaks as the leader of a term that it was not elected in")
-    void speaksWithoutOffice() {
+    void sendsAsUnelectedLeader() {
         stage.elect(N1, 1, N1, N2);
 
         assertViolates("S1", () -> stage.oracle.onSent(new Heartbeat(2, N1, N2, 0, 1)));
@@ -231,17 +231,17 @@ class SafetyOracleTest {
     @Test
     @DisplayName("S9: a server whose log is not what it knows to be committed; seen when all are compared")
     void losesItsPrefix() {
-        CommittedLog canon = new CommittedLog(stage.founding);
-        LogMirror right = new LogMirror(canon, new MembershipRows.Row(0, stage.founding));
+        CommittedLog committedLog = new CommittedLog(stage.initialMembership);
+        LogMirror right = new LogMirror(committedLog, new MembershipRows.Row(0, stage.initialMembership));
         right.append(entry(1, 1, "x"), EntryHashes.of(entry(1, 1, "x")));
-        canon.extend(right, 1, 1);
-        ServerView view = new ServerView(N1, Optional.empty(), canon, stage.founding);
+        committedLog.extend(right, 1, 1);
+        ServerView view = new ServerView(N1, Optional.empty(), committedLog, stage.initialMembership);
         view.log.append(entry(1, 1, "y"), EntryHashes.of(entry(1, 1, "y")));
         view.hasLived = true;
         view.commitIndex = 1;
         List<ServerView> servers = new ArrayList<>(List.of(view));
 
-        assertViolates("S9", () -> new FullCheck(servers, canon).check());
+        assertViolates("S9", () -> new FullCheck(servers, committedLog).check());
     }
 
     @Test

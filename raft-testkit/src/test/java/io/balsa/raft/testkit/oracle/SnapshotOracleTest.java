@@ -33,8 +33,8 @@ class SnapshotOracleTest {
     private static final byte[] RESULT = {1};
 
     private final Stage stage = Stage.of(3, 0);
-    private final SnapshotInfo upTo2 = snapshot(2, 1, 0, stage.founding);
-    private final SnapshotInfo upTo4 = snapshot(4, 1, 0, stage.founding);
+    private final SnapshotInfo upTo2 = snapshot(2, 1, 0, stage.initialMembership);
+    private final SnapshotInfo upTo4 = snapshot(4, 1, 0, stage.initialMembership);
 
     /** Server 1 leads term 1; a no-op and three commands are committed, on servers 1 and 2; 3 has voted and has nothing. */
     @BeforeEach
@@ -59,7 +59,7 @@ class SnapshotOracleTest {
         stage.oracle.onRestored(N3, snapshot);
     }
 
-    private static InstallSnapshot piece(SnapshotInfo snapshot) {
+    private static InstallSnapshot chunk(SnapshotInfo snapshot) {
         return new InstallSnapshot(1, N1, N3, snapshot, 0, SnapshotBytes.NONE);
     }
 
@@ -69,7 +69,7 @@ class SnapshotOracleTest {
         applies(N1, 2, 2);
         stage.snaps(N1, upTo2);
         stage.step(N1).drops(2).unsynced();
-        stage.oracle.onSent(piece(upTo2));
+        stage.oracle.onSent(chunk(upTo2));
         stage.oracle.onSent(new InstallSnapshotReply(1, N3, N1, upTo2.last(), 0));
         install(upTo2);
         stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2));
@@ -111,7 +111,7 @@ class SnapshotOracleTest {
             stage.oracle.onCaptured(N1);
             applies(N1, 3, 4);
             stage.oracle.onSnapshotTaken(N1, upTo2);
-            stage.snaps(N1, snapshot(5, 1, 0, stage.founding));
+            stage.snaps(N1, snapshot(5, 1, 0, stage.initialMembership));
         }
 
         @Test
@@ -128,8 +128,8 @@ class SnapshotOracleTest {
             applies(N1, 2, 4);
             stage.step(N1).appends(entry(5, 1, "x")).synced();
 
-            assertViolates("S6", () -> stage.snaps(N1, snapshot(5, 1, 0, stage.founding)));
-            assertViolates("S6", () -> stage.snaps(N1, snapshot(4, 2, 0, stage.founding)));
+            assertViolates("S6", () -> stage.snaps(N1, snapshot(5, 1, 0, stage.initialMembership)));
+            assertViolates("S6", () -> stage.snaps(N1, snapshot(4, 2, 0, stage.initialMembership)));
         }
 
         @Test
@@ -149,7 +149,7 @@ class SnapshotOracleTest {
 
             assertViolates("M8", () -> stage.snaps(N1, snapshot(4, 1, 0, voters(1, 2, 3, 4))));
             stage.oracle.onApplied(N1, entry(6, 1, "x"), 6, RESULT);
-            assertViolates("M8", () -> stage.snaps(N1, snapshot(6, 1, 0, stage.founding)));
+            assertViolates("M8", () -> stage.snaps(N1, snapshot(6, 1, 0, stage.initialMembership)));
             assertViolates("M8", () -> stage.snaps(N1, snapshot(6, 1, 4, voters(1, 2, 3, 4))));
             stage.snaps(N1, snapshot(6, 1, 5, voters(1, 2, 3, 4)));
         }
@@ -164,13 +164,13 @@ class SnapshotOracleTest {
         void notDurable() {
             assertViolates("D3", () -> stage.oracle.onStep(N3, new Input.SnapshotReceived(upTo2)));
             assertViolates("D3", () -> stage.step(N3).installs(upTo2).unsynced());
-            assertViolates("D3", () -> stage.oracle.onSent(piece(upTo2)));
+            assertViolates("D3", () -> stage.oracle.onSent(chunk(upTo2)));
         }
 
         @Test
         @DisplayName("S6 and M8: one of what is not committed, or with another membership")
         void wrong() {
-            assertViolates("S6", () -> stage.receives(N3, snapshot(5, 1, 0, stage.founding)));
+            assertViolates("S6", () -> stage.receives(N3, snapshot(5, 1, 0, stage.initialMembership)));
             assertViolates("M8", () -> stage.receives(N3, snapshot(4, 1, 0, voters(1, 2))));
         }
 
@@ -299,7 +299,8 @@ class SnapshotOracleTest {
         @Test
         @DisplayName("S6 and M8: a snapshot of what is not committed, or with another membership")
         void isWrong() {
-            assertViolates("S6", () -> stage.restartsAfter(N3, snapshot(5, 1, 0, stage.founding), state(1, N1)));
+            assertViolates(
+                    "S6", () -> stage.restartsAfter(N3, snapshot(5, 1, 0, stage.initialMembership), state(1, N1)));
             assertViolates("M8", () -> stage.restartsAfter(N3, snapshot(4, 1, 0, voters(2, 3)), state(1, N1)));
         }
 
@@ -322,7 +323,7 @@ class SnapshotOracleTest {
             other.elect(N1, 2, N1, N2);
             other.replicate(noOp(1, 2), N2);
             other.step(N1).commits(1).unsynced();
-            SnapshotInfo upTo1 = snapshot(1, 2, 0, other.founding);
+            SnapshotInfo upTo1 = snapshot(1, 2, 0, other.initialMembership);
             other.oracle.onSnapshotReceived(N3, upTo1);
             other.step(N3).unsynced(); // its core has not been notified yet, and may continue as before
             other.restartsAfter(N3, upTo1, new HardState(2, Optional.empty()));

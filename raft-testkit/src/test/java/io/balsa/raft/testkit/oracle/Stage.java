@@ -70,24 +70,24 @@ final class Stage {
     }
 
     final SafetyOracle oracle;
-    final Membership founding;
+    final Membership initialMembership;
     private final SortedMap<NodeId, Actor> actors = new TreeMap<>();
 
-    private Stage(Membership founding, SafetyOracle oracle) {
-        this.founding = founding;
+    private Stage(Membership initialMembership, SafetyOracle oracle) {
+        this.initialMembership = initialMembership;
         this.oracle = oracle;
-        founding.members().keySet().forEach(id -> starts(id, HardState.INITIAL));
+        initialMembership.members().keySet().forEach(id -> starts(id, HardState.INITIAL));
     }
 
     /** Servers from 1 on, the last of which are learners. */
     static Stage of(int voters, int learners) {
-        Membership founding = membership(voters, learners);
-        return new Stage(founding, new SafetyOracle(founding));
+        Membership initialMembership = membership(voters, learners);
+        return new Stage(initialMembership, new SafetyOracle(initialMembership));
     }
 
     static Stage of(int voters, int learners, RaftConfig config) {
-        Membership founding = membership(voters, learners);
-        return new Stage(founding, new SafetyOracle(founding, config));
+        Membership initialMembership = membership(voters, learners);
+        return new Stage(initialMembership, new SafetyOracle(initialMembership, config));
     }
 
     private static Membership membership(int voters, int learners) {
@@ -314,7 +314,7 @@ final class Stage {
         LogPosition last = found.length == 0 ? beginning : found[found.length - 1].lastPosition();
         StoredState stored = new StoredState(
                 new NodeIdentity("stage", id, storeId),
-                founding,
+                initialMembership,
                 state,
                 beginning,
                 last,
@@ -323,7 +323,7 @@ final class Stage {
                 snapshot);
         oracle.onStart(id, stored, List.of(found));
         Actor actor = snapshot.map(info -> new Actor(info.membershipIndex(), info.membership()))
-                .orElseGet(() -> new Actor(0, founding));
+                .orElseGet(() -> new Actor(0, initialMembership));
         actor.number = actors.containsKey(id) ? actor(id).number : 0;
         actor.term = state.currentTerm();
         actor.baseIndex = base;

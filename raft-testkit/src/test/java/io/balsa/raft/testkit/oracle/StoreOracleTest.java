@@ -34,9 +34,9 @@ class StoreOracleTest {
         stage.replicate(noOp(1, 1), N3);
         stage.step(N1).commits(1).unsynced();
         stage.step(N1)
-                .appends(change(2, 1, withStore(stage.founding, N3, STORE)))
+                .appends(change(2, 1, withStore(stage.initialMembership, N3, STORE)))
                 .synced();
-        stage.replicate(change(2, 1, withStore(stage.founding, N3, STORE)), N3);
+        stage.replicate(change(2, 1, withStore(stage.initialMembership, N3, STORE)), N3);
         stage.step(N1).commits(2).unsynced();
     }
 
@@ -50,7 +50,7 @@ class StoreOracleTest {
         stage.step(N3)
                 .votes(1, N2)
                 .role(RaftRole.FOLLOWER)
-                .appends(noOp(1, 1), change(2, 1, withStore(stage.founding, N3, STORE)))
+                .appends(noOp(1, 1), change(2, 1, withStore(stage.initialMembership, N3, STORE)))
                 .synced();
         stage.oracle.onSent(new RequestVoteReply(1, N3, N2, true, NEXT_STORE, 0));
         stage.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, NEXT_STORE, 0));
@@ -69,11 +69,11 @@ class StoreOracleTest {
 
     @Test
     @DisplayName("S1: an election that is won by the vote of who has forgotten its earlier ones")
-    void electedByForgetful() {
+    void electedByWipedVoter() {
         stage.wiped(N3, NEXT_STORE);
         stage.replicate(noOp(1, 1), N2);
         stage.step(N2)
-                .appends(change(2, 1, withStore(stage.founding, N3, STORE)))
+                .appends(change(2, 1, withStore(stage.initialMembership, N3, STORE)))
                 .synced();
         stage.collectsVotes(N2, 2, N2, N3);
 
@@ -91,13 +91,13 @@ class StoreOracleTest {
 
     @Test
     @DisplayName("S7: a commitment that counts who has forgotten its earlier promises")
-    void committedByForgetful() {
+    void committedByWipedVoter() {
         stage.step(N1).appends(entry(3, 1, "x")).synced();
         stage.wiped(N3, NEXT_STORE);
         stage.step(N3)
                 .votes(1, N1)
                 .role(RaftRole.FOLLOWER)
-                .appends(noOp(1, 1), change(2, 1, withStore(stage.founding, N3, STORE)), entry(3, 1, "x"))
+                .appends(noOp(1, 1), change(2, 1, withStore(stage.initialMembership, N3, STORE)), entry(3, 1, "x"))
                 .synced();
 
         assertViolates("S7", () -> stage.step(N1).commits(3).unsynced());

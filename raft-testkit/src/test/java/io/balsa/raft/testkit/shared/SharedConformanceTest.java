@@ -73,13 +73,13 @@ class SharedConformanceTest {
         }
 
         @Override
-        public StoredState open(NodeIdentity identity, Membership founding) {
+        public StoredState open(NodeIdentity identity, Membership initialMembership) {
             host.open(identity);
             try {
                 inner = host.group(7);
-                StoredState state = inner.open(identity, founding);
+                StoredState state = inner.open(identity, initialMembership);
                 other = host.group(8);
-                other.open(identity, founding);
+                other.open(identity, initialMembership);
                 return state;
             } catch (RuntimeException e) {
                 host.close();

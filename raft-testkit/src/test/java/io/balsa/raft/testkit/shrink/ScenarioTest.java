@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.plan.Act;
+import io.balsa.raft.testkit.plan.ActionKind;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Upkeep;
-import io.balsa.raft.testkit.plan.Weather;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
 import java.util.EnumSet;
@@ -41,12 +41,12 @@ class ScenarioTest {
         // Late snapshots depend on whether the network duplicates at all, so both profiles must.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed))
-                .filter(candidate -> candidate.weather().duplication() > 0)
+                .filter(candidate -> candidate.networkProfile().duplication() > 0)
                 .findFirst()
                 .orElseThrow();
         Shrinker.Recorded recorded = Shrinker.record(plan, new RegisterWorkload(plan));
-        Weather drawn = recorded.scenario().plan().weather();
-        Weather other = new Weather(1, 2, drawn.inOrder(), 0.5, 0.5, 0.5, 0.5);
+        NetworkProfile drawn = recorded.scenario().plan().networkProfile();
+        NetworkProfile other = new NetworkProfile(1, 2, drawn.inOrder(), 0.5, 0.5, 0.5, 0.5);
 
         Scenario scenario = recorded.scenario().with(recorded.scenario().plan().with(other));
 
@@ -56,15 +56,15 @@ class ScenarioTest {
 
     @Test
     @DisplayName("keeps the errands of the operator")
-    void keepsErrands() {
-        Plan plan = Plan.of(1, 3).with(new Upkeep(2, EnumSet.allOf(Act.class), 200_000_000L));
+    void keepsAdminActions() {
+        Plan plan = Plan.of(1, 3).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), 200_000_000L));
         Shrinker.Recorded recorded = Shrinker.record(plan, new RegisterWorkload(plan));
 
         Scenario read = ScenarioText.read(ScenarioText.write(recorded.scenario(), "with an operator"));
 
-        assertThat(read.errands())
+        assertThat(read.adminActions())
                 .hasSizeGreaterThan(20)
-                .isEqualTo(recorded.scenario().errands());
+                .isEqualTo(recorded.scenario().adminActions());
         assertThat(read.run(RegisterWorkload::new, Optional.empty()).hash())
                 .isEqualTo(recorded.result().hash());
     }

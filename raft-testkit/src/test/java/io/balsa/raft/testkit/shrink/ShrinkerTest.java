@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.shrink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Upkeep;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
 import java.util.ArrayList;
@@ -24,19 +24,19 @@ class ShrinkerTest {
 
     private static Plan failing() {
         return Plan.of(SEED, 3)
-                .with(Upkeep.NONE)
+                .with(OperatorProfile.NONE)
                 .with(Collections.unmodifiableSet(EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.PAUSE, Fault.SPLIT)));
     }
 
     private static Shrinker shrinker(int runs, List<String> told) {
-        return new Shrinker(plan -> new ForgetfulWorkload(), runs, () -> false, told::add);
+        return new Shrinker(plan -> new MiscountingWorkload(), runs, () -> false, told::add);
     }
 
     @Test
     @DisplayName("makes a failing run small, and it still fails, of the same cause")
     void makesSmall() {
         ClusterRun.Result failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
-                .run(plan -> new ForgetfulWorkload(), Optional.empty());
+                .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(failed.violation()).as("without any strike").isEmpty();
         List<String> told = new ArrayList<>();
 
@@ -44,12 +44,12 @@ class ShrinkerTest {
 
         assertThat(shrunk.complete()).isTrue();
         assertThat(shrunk.scenario().size()).as("%s", told).isLessThanOrEqualTo(10);
-        assertThat(shrunk.scenario().strikes())
-                .extracting(strike -> strike.fault().isCrash())
+        assertThat(shrunk.scenario().scheduledFaults())
+                .extracting(scheduled -> scheduled.fault().isCrash())
                 .contains(true);
         assertThat(told).isNotEmpty();
         ClusterRun.Result again = ScenarioText.read(ScenarioText.write(shrunk.scenario(), "small"))
-                .run(plan -> new ForgetfulWorkload(), Optional.empty());
+                .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(again.hash()).isEqualTo(shrunk.result().hash());
         assertThat(again.violation().orElseThrow().invariant())
                 .isEqualTo(shrunk.scenario().expects());
@@ -76,7 +76,7 @@ class ShrinkerTest {
         assertThat(shrunk.complete()).isFalse();
         assertThat(shrunk.runs()).isEqualTo(5);
         assertThat(shrunk.scenario()
-                        .run(plan -> new ForgetfulWorkload(), Optional.empty())
+                        .run(plan -> new MiscountingWorkload(), Optional.empty())
                         .violation())
                 .isPresent();
     }

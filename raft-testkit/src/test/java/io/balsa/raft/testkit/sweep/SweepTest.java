@@ -166,7 +166,7 @@ class SweepTest {
                 result.events(),
                 result.simulatedNanos(),
                 result.committed(),
-                result.strikes(),
+                result.scheduledFaults(),
                 result.crashes(),
                 result.answers(),
                 result.coverage(),

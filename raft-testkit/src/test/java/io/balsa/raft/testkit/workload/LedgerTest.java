@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The ledger of what clients are told")
 class LedgerTest {
 
-    private final Ledger ledger = new Ledger(Words::of);
+    private final Ledger ledger = new Ledger(ByteFormat::of);
 
     @Test
     @DisplayName("keeps any exception of whoever looks at an answer, which a future would swallow")
     void keepsExceptions() {
-        ledger.look(() -> {
+        ledger.check(() -> {
             throw new IllegalStateException("not thought of");
         });
 
@@ -29,7 +29,7 @@ class LedgerTest {
         byte[] command = "p k v".getBytes(UTF_8);
         ledger.propose(command);
 
-        ledger.look(() -> ledger.onFailed(command, new NullPointerException("uncaught exception")));
+        ledger.check(() -> ledger.onFailed(command, new NullPointerException("uncaught exception")));
 
         assertThat(ledger.violation())
                 .hasValueSatisfying(found ->

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Upkeep;
-import io.balsa.raft.testkit.plan.Weather;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -48,12 +48,14 @@ class ClusterRunTest {
 
     @Test
     @DisplayName("loses no work in fair weather without faults, and nobody is elected twice")
-    void isQuietInPeace() {
+    void isStableWithoutFaults() {
         // A leader dies at the end, so a follower that forwarded a command to it cannot know the
         // outcome.
         List<Plan> plans = LongStream.iterate(1, seed -> seed + 1)
-                .mapToObj(seed ->
-                        Plan.of(seed, 5).with(Weather.FAIR).with(Set.of()).with(Upkeep.NONE))
+                .mapToObj(seed -> Plan.of(seed, 5)
+                        .with(NetworkProfile.FAIR)
+                        .with(Set.of())
+                        .with(OperatorProfile.NONE))
                 .filter(plan -> !plan.config().forwardProposals())
                 .limit(5)
                 .toList();
@@ -64,7 +66,7 @@ class ClusterRunTest {
             assertThat(result.coverage().of(Counter.OPERATIONS_UNKNOWN))
                     .as("seed %d", plan.seed())
                     .isZero();
-            assertThat(result.strikes()).isZero();
+            assertThat(result.scheduledFaults()).isZero();
             assertThat(result.committed()).isGreaterThan(100);
         }
     }
@@ -75,7 +77,7 @@ class ClusterRunTest {
     @DisplayName("stands every kind of fault, one at a time")
     void standsEachFault(Fault fault) {
         Coverage coverage = new Coverage();
-        int strikes = 0;
+        int scheduledFaults = 0;
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan = Plan.of(seed, 5).with(EnumSet.of(fault));
 
@@ -83,9 +85,9 @@ class ClusterRunTest {
 
             assertThat(result.violation()).as("seed %d", seed).isEmpty();
             coverage.add(result.coverage());
-            strikes += result.strikes();
+            scheduledFaults += result.scheduledFaults();
         }
-        assertThat(strikes).isPositive();
+        assertThat(scheduledFaults).isPositive();
         assertThat(coverage.of(Counter.LIVENESS_RUN)).isEqualTo(RUNS);
     }
 }

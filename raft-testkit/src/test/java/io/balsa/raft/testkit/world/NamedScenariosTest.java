@@ -8,10 +8,10 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Mark;
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Tempo;
-import io.balsa.raft.testkit.plan.Upkeep;
-import io.balsa.raft.testkit.plan.Weather;
+import io.balsa.raft.testkit.plan.RunTiming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,18 +32,18 @@ class NamedScenariosTest {
         Plan any = Plan.of(7, 3);
         return new Plan(
                 any.seed(),
-                any.founding(),
+                any.initialMembership(),
                 RaftConfig.builder()
                         .maxSyncDelay(Duration.ofSeconds(1))
                         .silenceThreshold(Duration.ofSeconds(3))
                         .memoryBudget(Plan.MEMORY_BUDGET)
                         .build(),
                 Set.of(),
-                Weather.FAIR,
-                new Tempo(40 * SECOND, SECOND, 4, SECOND / 20, 0, false, false),
+                NetworkProfile.FAIR,
+                new RunTiming(40 * SECOND, SECOND, 4, SECOND / 20, 0, false, false),
                 100,
                 new Plan.Sizes(64 << 10, 0),
-                Upkeep.NONE,
+                OperatorProfile.NONE,
                 Set.of());
     }
 
@@ -103,7 +103,7 @@ class NamedScenariosTest {
         });
         at(20, () -> {
             assertThat(preferred.get(0).leads()).isFalse();
-            run.nemesis().caretaker().abandon(leader());
+            run.nemesis().supervisor().abandon(leader());
         });
         at(25, () -> assertThat(preferred.get(0).leads()).isTrue());
 
@@ -149,7 +149,7 @@ class NamedScenariosTest {
         at(16, () -> {
             assertThat(silenceOf(both.get(1), both.get(0))).isGreaterThan(5 * SECOND);
             assertThat(both.get(0).leads()).isTrue();
-            run.network().mend(cut[0]);
+            run.network().heal(cut[0]);
         });
         at(20, () -> {
             assertThat(silenceOf(both.get(1), both.get(0))).isLessThan(SECOND);
@@ -166,13 +166,13 @@ class NamedScenariosTest {
     void powerCutDuringClose() {
         at(10, () -> {
             SimulatedServer victim = follower();
-            victim.troubles().cutPowerAfter(1);
-            run.nemesis().caretaker().close(victim);
+            victim.diskFaults().cutPowerAfter(1);
+            run.nemesis().supervisor().close(victim);
         });
 
         runsWell();
 
-        assertThat(run.nemesis().caretaker().crashes()).isEqualTo(1);
+        assertThat(run.nemesis().supervisor().crashes()).isEqualTo(1);
     }
 
     /** The time since the leader last heard from a server. */

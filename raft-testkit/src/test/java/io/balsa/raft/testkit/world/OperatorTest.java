@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
-import io.balsa.raft.testkit.plan.Act;
+import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.Upkeep;
-import io.balsa.raft.testkit.plan.Weather;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -24,10 +24,11 @@ class OperatorTest {
     private static final int RUNS = 3;
     private static final long OFTEN = 300_000_000L;
 
-    private static Coverage runs(Set<Fault> faults, Set<Act> acts) {
+    private static Coverage runs(Set<Fault> faults, Set<ActionKind> acts) {
         Coverage coverage = new Coverage();
         for (long seed = 1; seed <= RUNS; seed++) {
-            Plan plan = Plan.of(seed, 3).with(Weather.FAIR).with(faults).with(new Upkeep(2, acts, OFTEN));
+            Plan plan =
+                    Plan.of(seed, 3).with(NetworkProfile.FAIR).with(faults).with(new OperatorProfile(2, acts, OFTEN));
 
             ClusterRun.Result result = new ClusterRun(plan).run();
 
@@ -40,9 +41,9 @@ class OperatorTest {
 
     @Tag("long")
     @ParameterizedTest(name = "{0}")
-    @EnumSource(Act.class)
+    @EnumSource(ActionKind.class)
     @DisplayName("breaks nothing by any kind of act, without any fault")
-    void breaksNothing(Act act) {
+    void breaksNothing(ActionKind act) {
         Coverage coverage = runs(Set.of(), EnumSet.of(act));
 
         assertThat(coverage.of(Counter.LIVENESS_RUN)).isEqualTo(RUNS);
@@ -60,14 +61,14 @@ class OperatorTest {
         "SNAPSHOT, EXPORT, SNAPSHOTS_TAKEN",
     })
     @DisplayName("does what it says")
-    void doesWhatItSays(Act one, Act other, Counter seen) {
+    void doesWhatItSays(ActionKind one, ActionKind other, Counter seen) {
         assertThat(runs(Set.of(), EnumSet.of(one, other)).of(seen)).isPositive();
     }
 
     @Test
     @DisplayName("is told of everything that must be refused, and it changes nothing")
     void isRefused() {
-        Coverage coverage = runs(Set.of(), EnumSet.of(Act.ILLEGAL));
+        Coverage coverage = runs(Set.of(), EnumSet.of(ActionKind.ILLEGAL));
 
         assertThat(coverage.of(Counter.TRANSFERS)).isZero();
     }
@@ -75,7 +76,7 @@ class OperatorTest {
     @Test
     @DisplayName("works while disks are wiped, and those who lost theirs are let in again")
     void wipes() {
-        Coverage coverage = runs(EnumSet.of(Fault.WIPE), EnumSet.of(Act.ADD_VOTER));
+        Coverage coverage = runs(EnumSet.of(Fault.WIPE), EnumSet.of(ActionKind.ADD_VOTER));
 
         assertThat(coverage.of(Counter.LEARNERS_PROMOTED)).isPositive();
     }
@@ -84,7 +85,7 @@ class OperatorTest {
     @DisplayName("does the same twice, event by event")
     void isDeterministic() {
         for (long seed = 1; seed <= RUNS; seed++) {
-            Plan plan = Plan.of(seed).with(new Upkeep(2, EnumSet.allOf(Act.class), OFTEN));
+            Plan plan = Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), OFTEN));
 
             ClusterRun.Result first = new ClusterRun(plan).run();
 

@@ -9,9 +9,9 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.conformance.TransportConformance;
 import io.balsa.raft.testkit.conformance.TransportUnderTest;
+import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
-import io.balsa.raft.testkit.plan.Weather;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -34,11 +34,11 @@ class SimulatedTransportTest {
 
         private final World world = new World(Draws.stream(1, "ties"), Optional.empty());
         private final SimulatedNetwork network =
-                new SimulatedNetwork(world, new SeededDecisions(Plan.of(1)), Weather.FAIR, 3, this);
+                new SimulatedNetwork(world, new SeededDecisions(Plan.of(1)), NetworkProfile.FAIR, 3, this);
         private final Map<Transport, String> addresses = new HashMap<>();
 
         Simulated() {
-            network.calm();
+            network.endFaults();
         }
 
         @Override

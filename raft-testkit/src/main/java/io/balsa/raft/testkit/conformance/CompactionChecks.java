@@ -1,0 +1,137 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.Values.at;
+import static io.balsa.raft.testkit.conformance.Values.entries;
+import static io.balsa.raft.testkit.conformance.Values.membershipRun;
+import static io.balsa.raft.testkit.conformance.Values.run;
+import static io.balsa.raft.testkit.conformance.Values.runOfSize;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.StoredState;
+import java.util.List;
+
+/** Checks the compaction of entries that a snapshot covers. */
+final class CompactionChecks {
+
+    private static final int MANY = 40;
+
+    static final List<StoragePromise> ALL = List.of(
+            StoragePromise.of(
+                    "compaction-keeps-what-follows",
+                    "Compaction up to an index keeps all entries after it, and leaves no gap.",
+                    CompactionChecks::keepsWhatFollows),
+            StoragePromise.of(
+                    "compaction-tells-the-base",
+                    "After compaction, open reports a base at or below the index, its term, and the terms and"
+                            + " memberships of the remaining entries.",
+                    CompactionChecks::reportsTheBase),
+            StoragePromise.of(
+                    "compaction-needs-a-snapshot",
+                    "Compaction of entries that no snapshot covers is refused with an IllegalArgumentException, and drops"
+                            + " nothing.",
+                    CompactionChecks::needsASnapshot),
+            StoragePromise.of(
+                    "compaction-may-be-repeated",
+                    "Compaction up to an index that is gone already does nothing.",
+                    CompactionChecks::mayBeRepeated),
+            StoragePromise.of(
+                    "log-goes-on-after-compaction",
+                    "Appending and truncating still work after compaction, even of the whole log.",
+                    CompactionChecks::logGoesOn));
+
+    private CompactionChecks() {}
+
+    /** Entries 1 to 40, in two runs per term, large enough for several segments. */
+    private static EntryRun[] many() {
+        EntryRun[] runs = new EntryRun[MANY];
+        for (int i = 0; i < MANY; i++) {
+            runs[i] = runOfSize(i + 1, 1 + i / 2, 2000);
+        }
+        return runs;
+    }
+
+    private static LogPosition ofMany(long index) {
+        return index == 0 ? LogPosition.ZERO : at(index, 1 + (index - 1) / 2);
+    }
+
+    private static void keepsWhatFollows(StorageFixture fixture) {
+        EntryRun[] runs = many();
+        List<LogEntry> all = entries(runs);
+        fixture.append(runs);
+        for (int index : List.of(1, 7, 20, 39)) {
+            fixture.take(ofMany(index), "state " + index);
+            fixture.storage().compact(index);
+            fixture.storage().sync();
+            Expect.that(
+                    fixture.entriesFrom(index + 1).equals(all.subList(index, MANY)),
+                    "The entries after " + index + " have changed by a compaction up to there.");
+            StoredState state = fixture.reopen();
+            Expect.equal(state.last(), ofMany(MANY), "the last entry");
+            Expect.that(
+                    fixture.entriesOf(state)
+                            .equals(all.subList((int) state.base().index(), MANY)),
+                    "The entries after " + state.base() + ", where the log begins, have changed.");
+        }
+    }
+
+    private static void reportsTheBase(StorageFixture fixture) {
+        EntryRun kept = membershipRun(MANY + 1, 30, StorageFixture.LATER);
+        fixture.append(many());
+        fixture.append(kept);
+        fixture.take(ofMany(30), "state");
+        fixture.storage().compact(25);
+        fixture.storage().sync();
+
+        StoredState state = fixture.reopen();
+
+        long base = state.base().index();
+        Expect.that(base <= 25, "The log begins after " + base + ", but was compacted up to 25 only.");
+        Expect.equal(state.base(), ofMany(base), "the position before the first entry");
+        Expect.equal(state.termStarts().get(0), ofMany(base + 1), "the first entry of the first term that is left");
+        Expect.equal(state.memberships(), entries(kept), "the memberships");
+        Expect.equal(state.snapshot().orElseThrow().last(), ofMany(30), "the end of the snapshot");
+    }
+
+    private static void needsASnapshot(StorageFixture fixture) {
+        fixture.appendSix();
+        Expect.refusal(
+                IllegalArgumentException.class,
+                "Compaction without a snapshot",
+                () -> fixture.storage().compact(1));
+        fixture.take(at(4, 2), "state");
+        Expect.refusal(
+                IllegalArgumentException.class,
+                "Compaction beyond the snapshot",
+                () -> fixture.storage().compact(5));
+        Expect.equal(fixture.entriesFrom(1).size(), 6, "how many entries there are");
+    }
+
+    private static void mayBeRepeated(StorageFixture fixture) {
+        fixture.append(many());
+        fixture.take(ofMany(30), "state");
+        fixture.storage().compact(30);
+        fixture.storage().compact(30);
+        fixture.storage().compact(10);
+        fixture.storage().compact(0);
+        fixture.storage().sync();
+
+        StoredState state = fixture.reopen();
+        Expect.equal(fixture.entriesOf(state).size(), MANY - (int) state.base().index(), "how many entries there are");
+        Expect.equal(fixture.entriesFrom(31), entries(many()).subList(30, MANY), "the entries after 30");
+    }
+
+    private static void logGoesOn(StorageFixture fixture) {
+        fixture.appendSix();
+        fixture.take(at(6, 2), "state");
+        fixture.storage().compact(6);
+        fixture.append(run(7, 3, "a", "b", "c"));
+        fixture.append(run(8, 4, "B"));
+        EntryRun[] left = {run(7, 3, "a"), run(8, 4, "B")};
+        Expect.equal(fixture.entriesFrom(7), entries(left), "the entries after a log that was compacted whole");
+        StoredState state = fixture.reopen();
+        Expect.equal(state.last(), at(8, 4), "the last entry");
+        Expect.equal(fixture.entriesFrom(7), entries(left), "the entries after a restart");
+    }
+}

@@ -1,0 +1,205 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.Values.at;
+import static io.balsa.raft.testkit.conformance.Values.runOfSize;
+import static io.balsa.raft.testkit.conformance.Values.voted;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.Scrub;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StorageFullException;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
+import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks maintenance: probing for free space, surviving a full disk, and scrubbing old data. */
+final class DiskSpaceChecks {
+
+    static final List<StoragePromise> ALL = List.of(
+            StoragePromise.of(
+                    "looking-for-room-changes-nothing",
+                    "Calling hasRoom changes nothing, and returns true when there is disk space.",
+                    DiskSpaceChecks::probingForSpaceChangesNothing),
+            StoragePromise.of(
+                    "scrubbing-finds-nothing-in-a-sound-store",
+                    "Scrubbing an intact store, between writes or after compaction, finds no corruption and"
+                            + " changes nothing.",
+                    DiskSpaceChecks::scrubbingFindsNothingInASoundStore),
+            full(
+                    "full-disks-change-nothing",
+                    "An append to a full disk throws, and neither writes nor truncates; after a"
+                            + " StorageFullException the store still syncs earlier writes.",
+                    DiskSpaceChecks::fullDisksChangeNothing),
+            full(
+                    "full-disks-install-nothing",
+                    "Installing a snapshot on a full disk throws and leaves the log unchanged.",
+                    DiskSpaceChecks::fullDisksInstallNothing),
+            full(
+                    "room-is-found-again",
+                    "Once disk space is freed, hasRoom returns true and the refused write succeeds.",
+                    DiskSpaceChecks::freedSpaceIsFound));
+
+    private static final List<Integer> ROOMS = List.of(0, 100, 1000, 5000, 10_000, 50_000);
+    private static final int MOST_RUNS = 10_000; // a disk that accepts more is not full
+    private static final int MANY_STEPS = 200;
+
+    private DiskSpaceChecks() {}
+
+    /** A check on a store with limited free space. */
+    private interface Attempt {
+        void on(StorageFixture fixture, int space);
+    }
+
+    private static StoragePromise full(String name, String sentence, Attempt attempt) {
+        return StoragePromise.ofMany(
+                name, sentence, storage -> withAnyFreeSpace(storage, attempt), Ability.CRASH, Ability.FULL_DISK);
+    }
+
+    private static void withAnyFreeSpace(StorageUnderTest storage, Attempt attempt) throws Exception {
+        for (int space : ROOMS) {
+            StorageFixture.use(storage, fixture -> {
+                try {
+                    attempt.on(fixture, space);
+                } catch (Evidence e) {
+                    throw new Evidence("With " + space + " bytes free: " + e.getMessage());
+                }
+            });
+        }
+    }
+
+    private static void probingForSpaceChangesNothing(StorageFixture fixture) {
+        fixture.storage().writeHardState(voted(2, 1));
+        fixture.appendSix();
+        List<LogEntry> before = fixture.entriesFrom(1);
+        for (int look = 0; look < 3; look++) {
+            Expect.that(fixture.storage().hasRoom(), "hasRoom returned false although there is disk space.");
+        }
+        Expect.equal(fixture.entriesFrom(1), before, "the entries");
+
+        StoredState found = fixture.reopen();
+
+        Expect.equal(found.hardState(), voted(2, 1), "term and vote after a restart");
+        Expect.equal(fixture.entriesOf(found), before, "the entries after a restart");
+    }
+
+    private static void scrubbingFindsNothingInASoundStore(StorageFixture fixture) {
+        scrub(fixture, "an empty store");
+        fixture.appendSix();
+        scrub(fixture, "a store with entries");
+        fixture.append(Values.run(5, 3, "E", "F", "G"));
+        fixture.take(at(5, 3), Values.longText());
+        scrub(fixture, "a store with a snapshot");
+        fixture.storage().compact(5);
+        fixture.take(at(6, 3), "another");
+        StoredState found = fixture.reopen();
+        List<LogEntry> before = fixture.entriesOf(found);
+        scrub(fixture, "a store whose log was compacted");
+
+        Expect.equal(fixture.entriesOf(found), before, "the entries after many scrubs");
+        Expect.equal(fixture.contentsOf(at(6, 3)), "another", "the snapshot after many scrubs");
+        Expect.equal(fixture.reopen(), found, "the state after many scrubs");
+    }
+
+    private static void scrub(StorageFixture fixture, String what) {
+        for (int step = 0; step < MANY_STEPS; step++) {
+            Scrub scrub = fixture.storage().scrub();
+            Expect.equal(scrub.damage(), Optional.empty(), "the corruption in " + what);
+            if (scrub.equals(Scrub.NEVER)) {
+                return;
+            }
+        }
+    }
+
+    /** Appends and syncs entries from the first on until one is refused, and returns what was thrown. */
+    private static RuntimeException fill(StorageFixture fixture, int space, List<LogEntry> taken) {
+        while (taken.size() < MOST_RUNS) {
+            EntryRun run = runOfSize(taken.size() + 1, 1, runBytes(space));
+            try {
+                fixture.storage().append(run);
+            } catch (RuntimeException e) {
+                return e;
+            }
+            fixture.storage().sync();
+            taken.addAll(run.entries());
+        }
+        throw Expect.seen("The full disk accepted " + MOST_RUNS + " runs of " + runBytes(space) + " bytes.");
+    }
+
+    /** Varies the run size, so that the space left after the last run sometimes fits a small one. */
+    private static int runBytes(int space) {
+        return 700 + space % 997;
+    }
+
+    private static void fullDisksChangeNothing(StorageFixture fixture, int space) {
+        fixture.store().leaveRoom(space);
+        List<LogEntry> taken = new ArrayList<>();
+        RuntimeException refusal = fill(fixture, space, taken);
+        if (refusal instanceof StorageFullException) {
+            Expect.equal(entriesOf(fixture, taken), taken, "the entries when one was refused");
+            EntryRun replacing = runOfSize(1, 2, 1 << 20);
+            Expect.refusal(
+                    StorageFullException.class,
+                    "A run that replaces all",
+                    () -> fixture.storage().append(replacing));
+            Expect.equal(entriesOf(fixture, taken), taken, "the entries when their replacement was refused");
+            fixture.storage().sync();
+        } else {
+            Expect.refusal(RuntimeException.class, "A sync after " + refusal, fixture.storage()::sync);
+        }
+        fixture.store().leaveRoom(Long.MAX_VALUE);
+        List<LogEntry> found = fixture.entriesOf(fixture.crashAndOpen(0));
+        Expect.equal(found, taken, "the entries after a crash");
+    }
+
+    private static List<LogEntry> entriesOf(StorageFixture fixture, List<LogEntry> expected) {
+        return expected.isEmpty() ? List.of() : fixture.entriesFrom(1);
+    }
+
+    private static void fullDisksInstallNothing(StorageFixture fixture, int space) {
+        fixture.appendSix();
+        List<LogEntry> before = fixture.entriesFrom(1);
+        SnapshotInfo snapshot = fixture.receive(at(9, 3), "state");
+        fixture.store().leaveRoom(space);
+        try {
+            fixture.storage().installSnapshot(snapshot);
+        } catch (StorageFullException e) {
+            Expect.equal(fixture.entriesFrom(1), before, "the entries when the snapshot was refused");
+            fixture.storage().sync();
+            fixture.store().leaveRoom(Long.MAX_VALUE);
+            fixture.storage().installSnapshot(snapshot);
+        } catch (RuntimeException e) {
+            Expect.refusal(RuntimeException.class, "A sync after " + e, fixture.storage()::sync);
+            fixture.store().leaveRoom(Long.MAX_VALUE);
+            Expect.equal(fixture.crashAndOpen(0).last(), snapshot.last(), "the last position after a crash");
+            return;
+        }
+        fixture.append(runOfSize(10, 3, 1));
+        Expect.refusal(
+                StorageException.class,
+                "Reading entries that the snapshot covers",
+                () -> fixture.storage().read(1, 1, StorageFixture.UNLIMITED));
+        Expect.equal(
+                fixture.crashAndOpen(0).base(), snapshot.last(), "the position before the first entry after a crash");
+    }
+
+    private static void freedSpaceIsFound(StorageFixture fixture, int space) {
+        fixture.store().leaveRoom(space);
+        List<LogEntry> taken = new ArrayList<>();
+        RuntimeException refusal = fill(fixture, space, taken);
+        fixture.store().leaveRoom(Long.MAX_VALUE);
+        if (!(refusal instanceof StorageFullException)) {
+            fixture.crash(0);
+            return; // this storage instance refuses all further writes
+        }
+        Expect.that(fixture.storage().hasRoom(), "hasRoom returned false after disk space was freed.");
+        EntryRun refused = runOfSize(taken.size() + 1, 1, runBytes(space));
+        fixture.append(refused);
+        taken.addAll(refused.entries());
+        Expect.equal(fixture.entriesOf(fixture.reopen()), taken, "the entries");
+    }
+}

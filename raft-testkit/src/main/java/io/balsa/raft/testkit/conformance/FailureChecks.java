@@ -1,0 +1,216 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.Values.announced;
+import static io.balsa.raft.testkit.conformance.Values.at;
+import static io.balsa.raft.testkit.conformance.Values.bytes;
+import static io.balsa.raft.testkit.conformance.Values.run;
+import static io.balsa.raft.testkit.conformance.Values.voted;
+
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
+import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks what a storage reports, and what it later recovers, when a disk operation fails. */
+final class FailureChecks {
+
+    static final List<StoragePromise> ALL = List.of(
+            promise(
+                    "failed-writes-are-told",
+                    "If an operation of the disk fails while term, vote or entries are written and synced, one of these"
+                            + " calls throws, and the next opening finds what was synced before.",
+                    FailureChecks::failedWritesAreReported),
+            promise(
+                    "failed-syncs-are-not-tried-again",
+                    "After a failed write or sync, every later sync fails: the disk's contents are unknown.",
+                    FailureChecks::failedSyncsAreNotTriedAgain),
+            promise(
+                    "failed-snapshots-hurt-nothing-else",
+                    "An I/O error while writing a snapshot throws a StorageException, keeps synced data, and"
+                            + " leaves no partial snapshot.",
+                    FailureChecks::failedSnapshotsAffectNothingElse),
+            promise(
+                    "failed-reads-are-told",
+                    "An I/O error while reading throws a StorageException and never returns wrong bytes.",
+                    FailureChecks::failedReadsAreReported),
+            promise(
+                    "failed-opening-changes-nothing",
+                    "An I/O error during open throws a StorageException and loses nothing.",
+                    FailureChecks::failedOpeningChangesNothing));
+
+    private FailureChecks() {}
+
+    /** A sequence of calls in which one disk operation fails. */
+    private interface Attempt {
+        /** Returns whether the failing operation was reached. */
+        boolean failing(StorageFixture fixture, int operation);
+    }
+
+    private static StoragePromise promise(String name, String sentence, Attempt attempt) {
+        return StoragePromise.ofMany(
+                name, sentence, storage -> everywhere(storage, attempt), Ability.CRASH, Ability.FAIL_AT_OPERATION);
+    }
+
+    private static void everywhere(StorageUnderTest storage, Attempt attempt) throws Exception {
+        boolean[] hit = {true};
+        for (int operation = 0; hit[0] && operation < Crashes.MAX_OPERATIONS; operation++) {
+            int at = operation;
+            StorageFixture.use(storage, fixture -> {
+                try {
+                    hit[0] = attempt.failing(fixture, at);
+                } catch (Evidence e) {
+                    throw new Evidence("When operation " + at + " fails: " + e.getMessage());
+                }
+            });
+        }
+        Expect.that(!hit[0], "A few calls take more than " + Crashes.MAX_OPERATIONS + " operations.");
+    }
+
+    /** Runs the calls with one failing operation, and returns their exception, if any. */
+    private static Optional<Throwable> thrown(StorageFixture fixture, int operation, Runnable calls) {
+        fixture.store().failAt(operation);
+        try {
+            calls.run();
+            return Optional.empty();
+        } catch (Evidence e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            if (!fixture.store().isHit()) {
+                throw e;
+            }
+            return Optional.of(e);
+        }
+    }
+
+    private static void requireStorageException(Optional<Throwable> thrown) {
+        thrown.ifPresent(e -> Expect.that(e instanceof StorageException, "Expected a StorageException, but got " + e));
+    }
+
+    private static void writeAndSync(StorageFixture fixture, Ledger ledger) {
+        ledger.write(fixture, voted(3, 1));
+        ledger.append(fixture, run(2, 3, "B"));
+        ledger.append(fixture, run(3, 3, "C", "D"));
+        ledger.sync(fixture);
+    }
+
+    private static Ledger begun(StorageFixture fixture) {
+        Ledger ledger = new Ledger();
+        ledger.write(fixture, voted(1, 2));
+        ledger.append(fixture, run(1, 1, "a", "b", "c"));
+        ledger.sync(fixture);
+        return ledger;
+    }
+
+    private static boolean failedWritesAreReported(StorageFixture fixture, int operation) {
+        Ledger ledger = begun(fixture);
+        Optional<Throwable> thrown = thrown(fixture, operation, () -> writeAndSync(fixture, ledger));
+        boolean hit = fixture.store().isHit();
+        StoredState found = fixture.crashAndOpen(0);
+        List<LogEntry> entries = fixture.entriesOf(found);
+        if (thrown.isEmpty()) {
+            Expect.equal(entries, ledger.log(), "the entries after a crash, since no call has thrown");
+            Expect.equal(
+                    found.hardState(), ledger.hardState(), "term and vote after a crash, since no call has thrown");
+        }
+        Expect.that(
+                ledger.logsSinceSync().contains(entries)
+                        && ledger.hardStatesSinceSync().contains(found.hardState()),
+                "Synced data is missing; found " + found + " " + entries);
+        return hit;
+    }
+
+    private static boolean failedSyncsAreNotTriedAgain(StorageFixture fixture, int operation) {
+        Ledger ledger = begun(fixture);
+        Optional<Throwable> thrown = thrown(fixture, operation, () -> writeAndSync(fixture, ledger));
+        boolean hit = fixture.store().isHit();
+        thrown.ifPresent(failure -> {
+            Expect.refusal(RuntimeException.class, "A sync after " + failure, fixture.storage()::sync);
+            Expect.refusal(
+                    RuntimeException.class, "Another entry after " + failure, () -> fixture.append(run(2, 4, "x")));
+        });
+        fixture.crash(0);
+        return hit;
+    }
+
+    private static boolean failedSnapshotsAffectNothingElse(StorageFixture fixture, int operation) {
+        fixture.appendSix();
+        List<LogEntry> before = fixture.entriesFrom(1);
+        String contents = Values.longText();
+        Optional<Throwable> thrown = thrown(fixture, operation, () -> {
+            try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER)) {
+                sink.write(bytes(contents));
+                sink.commit();
+            }
+        });
+        boolean hit = fixture.store().isHit();
+        requireStorageException(thrown);
+        boolean appended = appends(fixture, run(7, 2, "later"));
+
+        StoredState found = fixture.crashAndOpen(0);
+        List<LogEntry> entries = fixture.entriesOf(found);
+        Expect.equal(entries.subList(0, before.size()), before, "the earlier entries");
+        Expect.that(!appended || entries.size() > before.size(), "An entry was synced after the failure, and is gone.");
+        Expect.that(
+                thrown.isPresent() || found.snapshot().isPresent(),
+                "The commit has returned, but there is no snapshot.");
+        if (found.snapshot().isPresent()) {
+            SnapshotInfo whole = announced(at(4, 2), contents);
+            Expect.equal(found.snapshot().get(), whole, "the snapshot");
+            Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
+        } else {
+            Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that could not be written.");
+        }
+        return hit;
+    }
+
+    /** Whether the store accepts this run. After a failure it may refuse all writes. */
+    private static boolean appends(StorageFixture fixture, EntryRun run) {
+        try {
+            fixture.append(run);
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    private static boolean failedReadsAreReported(StorageFixture fixture, int operation) {
+        fixture.appendSix();
+        String contents = Values.longText();
+        fixture.take(at(4, 2), contents);
+        fixture.reopen();
+        Optional<Throwable> thrown = thrown(fixture, operation, () -> {
+            Expect.equal(fixture.entriesFrom(1).size(), 6, "how many entries are read");
+            Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
+        });
+        boolean hit = fixture.store().isHit();
+        requireStorageException(thrown);
+        fixture.crash(0);
+        return hit;
+    }
+
+    private static boolean failedOpeningChangesNothing(StorageFixture fixture, int operation) {
+        fixture.appendSix();
+        fixture.storage().writeHardState(voted(3, 1));
+        fixture.take(at(4, 2), "state");
+        fixture.append(run(6, 3, "F"));
+        StoredState before = fixture.reopen();
+        List<LogEntry> entries = fixture.entriesOf(before);
+        fixture.crash(0);
+
+        Optional<Throwable> thrown = thrown(fixture, operation, fixture::open);
+        boolean hit = fixture.store().isHit();
+        requireStorageException(thrown);
+
+        StoredState found = fixture.crashAndOpen(0);
+        Expect.equal(found, before, "the state after reopening");
+        Expect.equal(fixture.entriesOf(found), entries, "the entries after the next opening");
+        return hit;
+    }
+}

@@ -1,0 +1,180 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.StorageFixture.INITIAL_MEMBERSHIP;
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.StorageFixture.SELF;
+import static io.balsa.raft.testkit.conformance.Values.at;
+import static io.balsa.raft.testkit.conformance.Values.run;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks a store's identity and its exclusive lock. */
+final class OpenChecks {
+
+    private static final NodeIdentity OTHER_CLUSTER = new NodeIdentity("invoices", SELF.node(), SELF.storeId());
+    private static final NodeIdentity OTHER_NODE = new NodeIdentity(SELF.cluster(), NodeId.of(82), SELF.storeId());
+
+    static final List<StoragePromise> ALL = List.of(
+            StoragePromise.of(
+                    "new-store-is-empty",
+                    "A new store is empty and belongs to the identity that first opened it.",
+                    OpenChecks::newStoreIsEmpty),
+            StoragePromise.of(
+                    "store-id-is-kept",
+                    "A store keeps the id that it was made with; the id of a later opener is ignored.",
+                    OpenChecks::storeIdIsKept),
+            StoragePromise.of(
+                    "founding-membership-is-kept",
+                    "A store keeps its initial membership; the one passed to a later open is ignored.",
+                    OpenChecks::initialMembershipIsKept),
+            StoragePromise.of(
+                    "strangers-are-refused",
+                    "Opening as another cluster or node throws a StorageException that names the owner.",
+                    OpenChecks::otherIdentitiesAreRefused),
+            StoragePromise.of(
+                    "refused-opening-changes-nothing",
+                    "A refused open by another identity changes nothing, and the owner can still open the store.",
+                    OpenChecks::refusedOpeningChangesNothing),
+            StoragePromise.of(
+                    "one-owner-at-a-time",
+                    "A second open of an open store is refused and does not disturb the first.",
+                    OpenChecks::oneOwnerAtATime),
+            StoragePromise.of(
+                    "close-gives-the-store-back",
+                    "A closed store can be reopened, and close is idempotent.",
+                    OpenChecks::closeGivesTheStoreBack),
+            StoragePromise.of(
+                    "closed-storage-does-nothing",
+                    "Operations throw before open and after close.",
+                    OpenChecks::closedStorageDoesNothing));
+
+    private OpenChecks() {}
+
+    private static void newStoreIsEmpty(StorageFixture fixture) {
+        fixture.closeStorage();
+
+        Expect.equal(fixture.open(), StoredState.empty(SELF, INITIAL_MEMBERSHIP), "the state of a new store");
+        Expect.equal(fixture.entriesFrom(1), List.of(), "the entries of a new store");
+    }
+
+    private static void storeIdIsKept(StorageFixture fixture) {
+        StoredState state = openedBy(fixture, new NodeIdentity(SELF.cluster(), SELF.node(), SELF.storeId() + 1));
+
+        Expect.equal(state.identity(), SELF, "the identity of the store");
+    }
+
+    private static void initialMembershipIsKept(StorageFixture fixture) {
+        fixture.closeStorage();
+        try (Storage later = fixture.store().storage()) {
+            StoredState state = later.open(SELF, LATER);
+
+            Expect.equal(state.initialMembership(), INITIAL_MEMBERSHIP, "the initial membership");
+        }
+    }
+
+    private static StoredState openedBy(StorageFixture fixture, NodeIdentity identity) {
+        fixture.closeStorage();
+        try (Storage later = fixture.store().storage()) {
+            return later.open(identity, INITIAL_MEMBERSHIP);
+        }
+    }
+
+    private static void otherIdentitiesAreRefused(StorageFixture fixture) {
+        fixture.closeStorage();
+        for (NodeIdentity stranger : List.of(OTHER_CLUSTER, OTHER_NODE)) {
+            Storage storage = fixture.store().storage();
+            StorageException refusal = Expect.refusal(
+                    StorageException.class, "Opening by " + stranger, () -> storage.open(stranger, INITIAL_MEMBERSHIP));
+
+            String sentence = String.valueOf(refusal.getMessage());
+            boolean isOfOtherNode = stranger.equals(OTHER_NODE);
+            String owner = isOfOtherNode ? String.valueOf(SELF.node().value()) : SELF.cluster();
+            Expect.that(
+                    sentence.contains(owner),
+                    "The refusal of " + stranger + " does not name the owner, " + (isOfOtherNode ? "node " : "cluster ")
+                            + owner + ": " + sentence);
+        }
+    }
+
+    private static void refusedOpeningChangesNothing(StorageFixture fixture) {
+        fixture.append(run(1, 1, "x"));
+        StoredState before = fixture.reopen();
+        fixture.closeStorage();
+        for (NodeIdentity stranger : List.of(OTHER_CLUSTER, OTHER_NODE)) {
+            Storage storage = fixture.store().storage();
+            Expect.refusal(StorageException.class, "Opening by " + stranger, () -> storage.open(stranger, LATER));
+        }
+
+        Expect.equal(fixture.open(), before, "what the owner finds");
+        Expect.equal(fixture.entriesFrom(1), Values.entries(run(1, 1, "x")), "the entries that the owner finds");
+    }
+
+    private static void oneOwnerAtATime(StorageFixture fixture) {
+        fixture.append(run(1, 1, "x"));
+        Storage second = fixture.store().storage();
+        Expect.refusal(
+                StorageException.class, "Opening a store that is open", () -> second.open(SELF, INITIAL_MEMBERSHIP));
+
+        fixture.append(run(2, 1, "y"));
+        Expect.equal(fixture.entriesFrom(1), Values.entries(run(1, 1, "x", "y")), "the entries that the owner reads");
+        Expect.equal(fixture.reopen().last(), at(2, 1), "the last entry that the owner finds");
+    }
+
+    private static void closeGivesTheStoreBack(StorageFixture fixture) {
+        Storage first = fixture.storage();
+        fixture.append(run(1, 1, "x"));
+        fixture.closeStorage();
+        first.close();
+        Expect.equal(fixture.open().last(), at(1, 1), "the last entry after the store was closed twice");
+        if (first != fixture.storage()) {
+            first.close();
+            fixture.append(run(2, 1, "y"));
+        }
+        for (int i = 0; i < 20; i++) {
+            fixture.reopen();
+        }
+        Expect.that(!fixture.entriesFrom(1).isEmpty(), "The entries are gone after many restarts.");
+    }
+
+    private static void closedStorageDoesNothing(StorageFixture fixture) {
+        fixture.appendSix();
+        fixture.take(at(2, 1), "state");
+        Storage closed = fixture.storage();
+        fixture.closeStorage();
+        calls(closed)
+                .forEach((name, call) ->
+                        Expect.refusal(RuntimeException.class, name + " of a storage that is closed", call));
+        Expect.equal(fixture.open().last(), at(6, 2), "the last entry, after calls of a closed storage");
+        fixture.closeStorage();
+
+        Storage unopened = fixture.store().storage();
+        calls(unopened)
+                .forEach((name, call) ->
+                        Expect.refusal(RuntimeException.class, name + " of a storage that was not opened", call));
+        unopened.close();
+    }
+
+    private static Map<String, Runnable> calls(Storage storage) {
+        Map<String, Runnable> calls = new LinkedHashMap<>();
+        calls.put("writeHardState", () -> storage.writeHardState(Values.voted(9, 1)));
+        calls.put("append", () -> storage.append(run(7, 2, "late")));
+        calls.put("sync", storage::sync);
+        calls.put("read", () -> storage.read(1, 1, StorageFixture.UNLIMITED));
+        calls.put(
+                "beginSnapshot", () -> storage.beginSnapshot(at(3, 1), 2, LATER).close());
+        calls.put(
+                "receiveSnapshot",
+                () -> storage.receiveSnapshot(Values.announced(at(9, 2), "x")).close());
+        calls.put("openSnapshot", () -> storage.openSnapshot(at(2, 1)));
+        calls.put("installSnapshot", () -> storage.installSnapshot(Values.announced(at(2, 1), "state")));
+        calls.put("compact", () -> storage.compact(1));
+        return calls;
+    }
+}

@@ -1,0 +1,257 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.Values.announced;
+import static io.balsa.raft.testkit.conformance.Values.at;
+import static io.balsa.raft.testkit.conformance.Values.bytes;
+
+import io.balsa.raft.storage.FileManifest;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.StoredState;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks snapshots of the server's own state machine. */
+final class SnapshotChecks {
+
+    static final List<StoragePromise> ALL = List.of(
+            StoragePromise.of(
+                    "snapshots-are-kept",
+                    "A snapshot that was committed is found again, byte by byte, with its position, membership, size and"
+                            + " checksum; also one of no bytes, and a large one.",
+                    SnapshotChecks::snapshotsAreKept),
+            StoragePromise.of(
+                    "file-sets-are-kept",
+                    "A file set, taken or received, reads back as its manifest followed by its files.",
+                    SnapshotChecks::fileSetsAreKept),
+            StoragePromise.of(
+                    "snapshots-leave-the-log-alone",
+                    "Taking a snapshot drops no entry: that is for compaction.",
+                    SnapshotChecks::snapshotsLeaveTheLogAlone),
+            StoragePromise.of(
+                    "newest-snapshot-is-told",
+                    "Open reports the newest snapshot, which is readable; of two at one position, the later wins.",
+                    SnapshotChecks::newestSnapshotIsReported),
+            StoragePromise.of(
+                    "snapshots-are-read-from-anywhere",
+                    "A snapshot is read from any position on, as many bytes as fit, fewer only at its end, and 0 there.",
+                    SnapshotChecks::snapshotsAreReadFromAnywhere),
+            StoragePromise.of(
+                    "missing-snapshots-are-not-opened",
+                    "Opening a snapshot that is not there returns nothing, also one of the same index and another term.",
+                    SnapshotChecks::missingSnapshotsAreNotOpened),
+            StoragePromise.of(
+                    "unfinished-snapshots-are-invisible",
+                    "An uncommitted snapshot is never visible and does not block the next one.",
+                    SnapshotChecks::unfinishedSnapshotsAreInvisible),
+            StoragePromise.of(
+                    "sinks-know-their-position",
+                    "The position of a sink is the number of its bytes.",
+                    SnapshotChecks::sinksKnowTheirPosition),
+            StoragePromise.of(
+                    "one-sink-at-a-time",
+                    "While a sink is open, opening another throws an IllegalStateException and leaves the first"
+                            + " usable.",
+                    SnapshotChecks::oneSinkAtATime),
+            StoragePromise.of(
+                    "commit-ends-a-sink",
+                    "A committed sink rejects writes, and closing it has no effect.",
+                    SnapshotChecks::commitEndsASink),
+            StoragePromise.of(
+                    "snapshots-stay-while-they-are-read",
+                    "A snapshot that is open for reading stays readable while others are taken and it is deleted.",
+                    SnapshotChecks::snapshotsStayWhileTheyAreRead));
+
+    private SnapshotChecks() {}
+
+    private static void snapshotsAreKept(StorageFixture fixture) {
+        fixture.appendSix();
+        for (String contents : List.of("state", "", Values.longText())) {
+            SnapshotInfo taken = fixture.take(at(4, 2), contents);
+            Expect.equal(taken, announced(at(4, 2), contents), "what a commit returns");
+            Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
+
+            Expect.equal(fixture.reopen().snapshot(), Optional.of(taken), "the snapshot after a restart");
+            Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes have changed in a restart.");
+        }
+    }
+
+    private static void fileSetsAreKept(StorageFixture fixture) {
+        List<SnapshotFile> files = List.of(file("a", "same"), file("empty", ""), file("b", "same"), file("c", "other"));
+        ByteBuffer stream = ByteBuffer.allocate(1024);
+        fixture.appendSix();
+        SnapshotInfo taken;
+        try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 0, LATER)) {
+            FileManifest.writeStream(files, stream::put, () -> {});
+            sink.writeFiles(files, () -> {});
+            taken = sink.commit();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        expectStream(fixture, taken, stream.flip());
+
+        SnapshotInfo sent = new SnapshotInfo(at(9, 3), 0, LATER, taken.sizeBytes(), taken.checksum());
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(sent)) {
+            sink.write(stream.duplicate());
+            sink.commit();
+        }
+        expectStream(fixture, sent, stream);
+    }
+
+    private static SnapshotFile file(String name, String text) {
+        return SnapshotFile.copied(name, () -> new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static void expectStream(StorageFixture fixture, SnapshotInfo snapshot, ByteBuffer stream) {
+        try (SnapshotSource source =
+                fixture.storage().openSnapshot(snapshot.last()).orElseThrow()) {
+            ByteBuffer read = ByteBuffer.allocate(stream.capacity());
+            source.read(0, read);
+            Expect.equal(read.flip(), stream, "the stream of a file set");
+        }
+    }
+
+    private static void snapshotsLeaveTheLogAlone(StorageFixture fixture) {
+        fixture.appendSix();
+        var before = fixture.entriesFrom(1);
+        fixture.take(at(4, 2), "state");
+
+        StoredState state = fixture.reopen();
+
+        Expect.equal(state.base(), LogPosition.ZERO, "the position before the first entry");
+        Expect.equal(fixture.entriesOf(state), before, "the entries");
+    }
+
+    private static void newestSnapshotIsReported(StorageFixture fixture) {
+        fixture.appendSix();
+        fixture.take(at(2, 1), "two");
+        fixture.take(at(5, 2), "five");
+        Expect.equal(fixture.reopen().snapshot(), Optional.of(announced(at(5, 2), "five")), "the snapshot");
+
+        SnapshotInfo again = fixture.take(at(5, 2), "five, once more");
+        Expect.equal(fixture.contentsOf(at(5, 2)), "five, once more", "the contents of the later snapshot");
+        Expect.equal(fixture.reopen().snapshot(), Optional.of(again), "the later one of the same position");
+        Expect.equal(fixture.contentsOf(at(5, 2)), "five, once more", "its contents after a restart");
+
+        SnapshotInfo newest = fixture.take(at(6, 2), "six");
+        Expect.equal(fixture.reopen().snapshot(), Optional.of(newest), "the newest snapshot");
+    }
+
+    private static void snapshotsAreReadFromAnywhere(StorageFixture fixture) {
+        fixture.appendSix();
+        String contents = Values.longText();
+        fixture.take(at(4, 2), contents);
+        try (SnapshotSource source = fixture.storage().openSnapshot(at(4, 2)).orElseThrow()) {
+            for (int from : List.of(0, 1, 511, 512, 65_535, 65_536, 100_000, contents.length() - 7)) {
+                for (int space : List.of(1, 7, 4096, 150_000)) {
+                    ByteBuffer into = ByteBuffer.allocate(space);
+                    int length = Math.min(space, contents.length() - from);
+                    String what = space + " bytes from " + from + " on";
+                    Expect.equal(source.read(from, into), length, "how many are read, of " + what);
+                    Expect.that(
+                            Values.text(into.flip()).equals(contents.substring(from, from + length)),
+                            "The bytes read differ from those written: " + what);
+                }
+            }
+            ByteBuffer into = ByteBuffer.allocate(10);
+            Expect.equal(source.read(contents.length(), into), 0, "how many bytes are read at the end");
+            Expect.equal(source.read(contents.length() + 1000L, into), 0, "how many bytes are read behind the end");
+        }
+    }
+
+    private static void missingSnapshotsAreNotOpened(StorageFixture fixture) {
+        fixture.appendSix();
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot is opened that was never taken.");
+        fixture.take(at(4, 2), "state");
+        Expect.that(!fixture.hasSnapshot(at(5, 2)), "A snapshot of 5/2 is opened where there is one of 4/2.");
+        Expect.that(!fixture.hasSnapshot(at(4, 1)), "A snapshot of 4/1 is opened where there is one of 4/2.");
+    }
+
+    private static void unfinishedSnapshotsAreInvisible(StorageFixture fixture) {
+        fixture.appendSix();
+        SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER);
+        sink.write(bytes(Values.longText()));
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that is still being written.");
+        sink.close();
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that was given up.");
+        Expect.equal(fixture.reopen().snapshot(), Optional.empty(), "the snapshot when one was given up");
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that was given up before the restart.");
+
+        fixture.take(at(4, 2), "whole");
+        Expect.equal(fixture.contentsOf(at(4, 2)), "whole", "the contents of the next one");
+    }
+
+    private static void sinksKnowTheirPosition(StorageFixture fixture) {
+        fixture.appendSix();
+        try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER)) {
+            Expect.equal(sink.position(), 0L, "the position at first");
+            sink.write(bytes("1234"));
+            Expect.equal(sink.position(), 4L, "the position after 4 bytes");
+            sink.write(bytes(""));
+            sink.write(bytes("56"));
+            Expect.equal(sink.position(), 6L, "the position after 2 more");
+            sink.commit();
+        }
+        Expect.equal(fixture.contentsOf(at(4, 2)), "123456", "the contents");
+    }
+
+    private static void oneSinkAtATime(StorageFixture fixture) {
+        fixture.appendSix();
+        try (SnapshotSink first = fixture.storage().beginSnapshot(at(4, 2), 2, LATER)) {
+            Expect.refusal(
+                    IllegalStateException.class,
+                    "A second snapshot",
+                    () -> fixture.storage().beginSnapshot(at(5, 2), 2, LATER));
+            Expect.refusal(
+                    IllegalStateException.class,
+                    "A transfer beside a snapshot",
+                    () -> fixture.storage().receiveSnapshot(announced(at(9, 2), "x")));
+            first.write(bytes("first"));
+            first.commit();
+        }
+        Expect.equal(fixture.contentsOf(at(4, 2)), "first", "the contents of the one that was open");
+    }
+
+    private static void commitEndsASink(StorageFixture fixture) {
+        fixture.appendSix();
+        SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER);
+        sink.write(bytes("state"));
+        SnapshotInfo taken = sink.commit();
+
+        Expect.refusal(RuntimeException.class, "Writing after the commit", () -> sink.write(bytes("more")));
+        Expect.refusal(RuntimeException.class, "A second commit", sink::commit);
+        sink.close();
+        sink.close();
+        Expect.equal(fixture.contentsOf(at(4, 2)), "state", "the contents after the sink was closed");
+        fixture.take(at(5, 2), "next");
+        sink.close();
+        Expect.equal(fixture.contentsOf(at(5, 2)), "next", "the contents of the next one");
+        Expect.equal(taken.sizeBytes(), 5L, "the size of the snapshot");
+    }
+
+    private static void snapshotsStayWhileTheyAreRead(StorageFixture fixture) {
+        fixture.appendSix();
+        String contents = Values.longText();
+        fixture.take(at(1, 1), contents);
+        try (SnapshotSource oldest = fixture.storage().openSnapshot(at(1, 1)).orElseThrow()) {
+            oldest.read(0, ByteBuffer.allocate(10));
+            for (int index = 2; index <= 6; index++) {
+                fixture.take(at(index, index <= 3 ? 1 : 2), "state " + index);
+                fixture.storage().compact(index);
+            }
+            fixture.storage().sync();
+            Expect.that(
+                    StorageFixture.contentsOf(oldest).equals(contents), "The bytes have changed while they were read.");
+            Expect.equal(oldest.info(), announced(at(1, 1), contents), "what the snapshot says it is");
+        }
+    }
+}

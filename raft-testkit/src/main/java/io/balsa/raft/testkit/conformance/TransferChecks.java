@@ -1,0 +1,130 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.Values.announced;
+import static io.balsa.raft.testkit.conformance.Values.at;
+import static io.balsa.raft.testkit.conformance.Values.bytes;
+
+import io.balsa.raft.storage.DamagedSnapshotException;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks snapshots that are received from another server. */
+final class TransferChecks {
+
+    private static final LogPosition LAST = at(9, 2);
+    private static final String CONTENTS = Values.longText();
+    private static final int PART = 250_000;
+
+    static final List<StoragePromise> ALL = List.of(
+            StoragePromise.of(
+                    "received-snapshots-are-kept",
+                    "A snapshot that was received whole and committed is found again, as it was announced.",
+                    TransferChecks::receivedSnapshotsAreKept),
+            StoragePromise.of(
+                    "transfers-go-on",
+                    "An interrupted transfer resumes at or shortly before where it stopped, and yields the"
+                            + " announced snapshot.",
+                    fixture -> transfersGoOn(fixture, false)),
+            StoragePromise.of(
+                    "transfers-survive-restarts",
+                    "A transfer also resumes after the store is reopened.",
+                    fixture -> transfersGoOn(fixture, true)),
+            StoragePromise.of(
+                    "transfers-are-not-mixed",
+                    "A transfer of a different snapshot, even at the same position, starts at 0 and deletes the"
+                            + " earlier partial one.",
+                    TransferChecks::transfersAreNotMixed),
+            StoragePromise.of(
+                    "unfinished-transfers-are-invisible",
+                    "A snapshot that was received in part, or not committed, is not there, also after a restart.",
+                    TransferChecks::unfinishedTransfersAreInvisible),
+            StoragePromise.of(
+                    "damaged-transfers-are-refused",
+                    "A size or checksum mismatch throws a DamagedSnapshotException and discards the data: the"
+                            + " next transfer starts at 0.",
+                    TransferChecks::damagedTransfersAreRefused));
+
+    private TransferChecks() {}
+
+    private static void receivedSnapshotsAreKept(StorageFixture fixture) {
+        for (String contents : List.of(CONTENTS, "", "short")) {
+            SnapshotInfo received = fixture.receive(LAST, contents);
+            Expect.equal(received, announced(LAST, contents), "what a commit returns");
+            Expect.that(fixture.contentsOf(LAST).equals(contents), "The snapshot differs from the bytes received.");
+
+            Expect.equal(fixture.reopen().snapshot(), Optional.of(received), "the snapshot after a restart");
+            Expect.that(fixture.contentsOf(LAST).equals(contents), "The bytes have changed in a restart.");
+        }
+    }
+
+    private static void receivePart(StorageFixture fixture) {
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
+            sink.write(bytes(CONTENTS.substring(0, PART)));
+        }
+    }
+
+    private static void transfersGoOn(StorageFixture fixture, boolean restart) {
+        receivePart(fixture);
+        if (restart) {
+            fixture.reopen();
+        }
+
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
+            Expect.that(
+                    sink.position() > PART / 2 && sink.position() <= PART,
+                    "A transfer that stopped at " + PART + " resumes at " + sink.position() + ".");
+            sink.write(bytes(CONTENTS.substring((int) sink.position())));
+            Expect.equal(sink.commit(), announced(LAST, CONTENTS), "what the commit returns");
+        }
+        Expect.that(fixture.contentsOf(LAST).equals(CONTENTS), "The snapshot differs from the bytes received.");
+    }
+
+    private static void transfersAreNotMixed(StorageFixture fixture) {
+        receivePart(fixture);
+        String other = CONTENTS.replace("line", "LINE");
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, other))) {
+            Expect.equal(sink.position(), 0L, "where a transfer of other bytes begins");
+        }
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
+            Expect.equal(sink.position(), 0L, "where the first transfer begins, after another");
+        }
+        receivePart(fixture);
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(at(10, 2), CONTENTS))) {
+            Expect.equal(sink.position(), 0L, "where a transfer of another position begins");
+        }
+        Expect.equal(fixture.receive(LAST, other), announced(LAST, other), "what is received in the end");
+    }
+
+    private static void unfinishedTransfersAreInvisible(StorageFixture fixture) {
+        receivePart(fixture);
+        Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was received in part.");
+        try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
+            sink.write(bytes(CONTENTS.substring((int) sink.position())));
+            Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that is not committed.");
+        }
+        Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was not committed.");
+        Expect.equal(fixture.reopen().snapshot(), Optional.empty(), "the snapshot when none was committed");
+        Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the position before the first entry");
+    }
+
+    private static void damagedTransfersAreRefused(StorageFixture fixture) {
+        SnapshotInfo announced = announced(LAST, "announced");
+        for (String came : List.of("short", "otherwise", "much too long for it", "")) {
+            try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {
+                Expect.refusal(
+                        DamagedSnapshotException.class, "'" + came + "', where 'announced' was announced,", () -> {
+                            sink.write(bytes(came));
+                            sink.commit();
+                        });
+            }
+            Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was refused.");
+            try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {
+                Expect.equal(sink.position(), 0L, "where the transfer begins after '" + came + "' was refused");
+            }
+        }
+        Expect.equal(fixture.receive(LAST, "announced"), announced, "what is received in the end");
+    }
+}

@@ -1,0 +1,217 @@
+package io.balsa.raft.testkit.oracle;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.InstallSnapshotReply;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.message.TimeoutNow;
+
+/**
+ * Checks that the state which an outgoing message vouches for is on the sender's disk (D3). A new kind of message does
+ * not compile until it has a rule here.
+ */
+final class MessageChecks implements Message.Handler {
+
+    private final ServerView sender;
+    private final ServerView receiver;
+    private final CommittedLog committedLog;
+
+    MessageChecks(ServerView sender, ServerView receiver, CommittedLog committedLog) {
+        this.sender = sender;
+        this.receiver = receiver;
+        this.committedLog = committedLog;
+    }
+
+    private void requireTerm(Message message) {
+        if (sender.store().term() < message.term()) {
+            throw new Violation(
+                    "D3", message + " but on disk is " + sender.store().state());
+        }
+    }
+
+    private void requireVote(Message message, NodeId candidate) {
+        requireTerm(message);
+        if (!sender.store().votedFor(candidate, message.term())) {
+            throw new Violation(
+                    "D3", message + " but on disk is " + sender.store().state());
+        }
+    }
+
+    /** The message must name the sender's current store, not a lost one. */
+    private void requireStore(Message message, long storeId) {
+        if (storeId != sender.store().id) {
+            throw new Violation("D3", message + " but the store is " + sender.store().id);
+        }
+    }
+
+    private void requireVoter(Message message) {
+        if (!sender.mayCampaign) {
+            throw new Violation("M5", sender.id + " is not a voter and sends " + message);
+        }
+    }
+
+    private void requireLeadership(Message message) {
+        if (message.term() > sender.ledTerm) {
+            throw new Violation("S1", sender.id + " has never led term " + message.term() + " and sends " + message);
+        }
+    }
+
+    /** Needs no durable state. */
+    @Override
+    public void onNodeMessage(NodeMessage message) {}
+
+    /** Needs no durable state. */
+    @Override
+    public void onPreVote(PreVote request) {
+        requireVoter(request);
+    }
+
+    /** Needs no durable state. */
+    @Override
+    public void onPreVoteReply(PreVoteReply reply) {
+        requireRemoval(reply, reply.removedAt());
+    }
+
+    /** A removal notice must be true, because its receiver stops campaigning. */
+    private void requireRemoval(Message reply, long index) {
+        boolean isTrue = index == 0
+                || (index <= committedLog.size()
+                        && committedLog.membershipAsOf(index).index() == index
+                        && !committedLog.membershipAsOf(index).membership().contains(reply.to()));
+        if (!isTrue) {
+            throw new Violation("L1", reply + ", but no membership is committed at " + index + " that lacks it");
+        }
+    }
+
+    /** A server may vote only if it has no unrepaired loss of entries. */
+    private void requireWhole(Message message) {
+        if (sender.store().isUnderRepair()) {
+            throw new Violation("D3", message + " but its lost entries are not repaired yet");
+        }
+    }
+
+    /** The term and the candidate's own vote must be durable. */
+    @Override
+    public void onRequestVote(RequestVote request) {
+        requireWhole(request);
+        if (request.term() > sender.campaignedTerm) {
+            requireVoter(request);
+        }
+        requireVote(request, sender.id);
+    }
+
+    /** The term must be durable, and so must the vote if it is granted. */
+    @Override
+    public void onRequestVoteReply(RequestVoteReply reply) {
+        requireRemoval(reply, reply.removedAt());
+        requireStore(reply, reply.storeId());
+        requireTerm(reply);
+        if (reply.granted()) {
+            requireWhole(reply);
+            requireVote(reply, reply.to());
+        }
+    }
+
+    /** The sender must be the leader of the term. The entries need not be durable yet (section 10.2.1). */
+    @Override
+    public void onAppendEntries(AppendEntries request) {
+        requireLeadership(request);
+    }
+
+    /** The term and the acknowledged entries must be durable. */
+    @Override
+    public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
+        requireStore(reply, reply.storeId());
+        requireTerm(reply);
+        StoreView store = sender.store();
+        long index = reply.matchIndex();
+        if (store.last() < index && store.log.last() < index) {
+            throw new Violation("D3", reply + " but on disk are " + store.last() + " entries");
+        }
+        if (receiver.leads(reply.term()) && !isOnDisk(index, receiver.log)) {
+            throw new Violation("D3", reply + " but the entries on disk differ from that leader's");
+        }
+        sender.claims.requireTrue(reply, store);
+        store.acknowledge(index);
+        sender.acknowledged.onSent(reply);
+    }
+
+    /** Whether the entry is in the durable log, or covered by a durable snapshot, installed or not. */
+    private boolean isOnDisk(long index, LogMirror leader) {
+        return index <= leader.last() && sender.store().isWritten(index, leader.hashAt(index));
+    }
+
+    /** The term must be durable. */
+    @Override
+    public void onAppendEntriesRejected(AppendEntriesRejected reply) {
+        requireTerm(reply);
+    }
+
+    /** The sender must be the leader of the term. */
+    @Override
+    public void onHeartbeat(Heartbeat request) {
+        requireLeadership(request);
+    }
+
+    /** Needs no durable state, but must name the right store. */
+    @Override
+    public void onHeartbeatReply(HeartbeatReply reply) {
+        requireStore(reply, reply.storeId());
+    }
+
+    /** The sender must be the leader of the term, and the snapshot durable and committed. */
+    @Override
+    public void onInstallSnapshot(InstallSnapshot request) {
+        requireLeadership(request);
+        committedLog.requireSnapshot(request.snapshot(), "a snapshot that " + sender.id + " sends");
+        if (request.snapshot().index() > sender.store().covered()) {
+            throw new Violation(
+                    "D3", request + " but on disk is " + sender.store().snapshot());
+        }
+    }
+
+    /** Needs no durable state: {@link AppendEntriesAccepted} reports the installation. */
+    @Override
+    public void onInstallSnapshotReply(InstallSnapshotReply reply) {}
+
+    /** The sender must be the leader of the term, and the receiver eligible to lead. */
+    @Override
+    public void onTimeoutNow(TimeoutNow request) {
+        requireLeadership(request);
+        sender.transfers.onSent(request, receiver);
+    }
+
+    /** Needs no durable state. */
+    @Override
+    public void onReadRequest(ReadRequest request) {}
+
+    /** The sender must be the leader of the term. */
+    @Override
+    public void onReadReply(ReadReply reply) {
+        requireLeadership(reply);
+    }
+
+    /** Needs no durable state. */
+    @Override
+    public void onRepairRequest(RepairRequest request) {}
+
+    /** Only the leader of its term may send it. */
+    @Override
+    public void onRepairReply(RepairReply reply) {
+        requireLeadership(reply);
+    }
+}

@@ -1,0 +1,59 @@
+package io.balsa.raft.testkit.oracle;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.AfterSync;
+import io.balsa.raft.message.AppendEntriesAccepted;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Tracks the entries that each pending acknowledgement refers to: those in the log when the core produced the reply. If
+ * a write in the same sync has replaced them since, the reply must not be sent (D3), even if it could no longer mislead
+ * any leader.
+ */
+final class PendingAcknowledgements {
+
+    private record Claim(NodeId leader, long term, long index, long hash) {
+
+        boolean isOf(AppendEntriesAccepted reply) {
+            return index == reply.matchIndex() && term == reply.term() && leader.equals(reply.to());
+        }
+    }
+
+    private static final int REMEMBERED = 1 << 8; // bounded, because dropped replies are not reported
+
+    private final Deque<Claim> claims = new ArrayDeque<>();
+
+    void clear() {
+        claims.clear();
+    }
+
+    /** Records the replies of a Ready. The log already includes its entries. */
+    void onReady(Ready ready, LogMirror log) {
+        for (AfterSync message : ready.messagesAfterSync()) {
+            if (message instanceof AppendEntriesAccepted reply && reply.matchIndex() <= log.last()) {
+                claims.addLast(new Claim(reply.to(), reply.term(), reply.matchIndex(), log.hashAt(reply.matchIndex())));
+            }
+        }
+        while (claims.size() > REMEMBERED) {
+            claims.removeFirst();
+        }
+    }
+
+    /** Checks a reply as it is sent. */
+    void requireTrue(AppendEntriesAccepted reply, StoreView store) {
+        for (Claim claim : claims) {
+            if (claim.isOf(reply)) {
+                if (!store.isWritten(claim.index, claim.hash)) {
+                    throw new Violation("D3", reply + " but different entries are on disk");
+                }
+                Claim dropped;
+                do {
+                    dropped = claims.removeFirst();
+                } while (!dropped.isOf(reply));
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.balsa.raft.testkit.oracle;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Records and checks the leader of each term (S1, S4). */
+final class TermLeaders {
+
+    private final CommittedLog committedLog;
+    private final Map<Long, StoreView> leaders = new HashMap<>(); // by term, with the leader's store; never iterated
+
+    TermLeaders(CommittedLog committedLog) {
+        this.committedLog = committedLog;
+    }
+
+    int count() {
+        return leaders.size();
+    }
+
+    boolean hasLed(ServerView view, long term) {
+        StoreView leader = leaders.get(term);
+        return leader != null && leader.server.equals(view.id);
+    }
+
+    /** Checks a new leader against the membership in effect on it. */
+    void onLeader(ServerView view, long term) {
+        StoreView other = leaders.putIfAbsent(term, view.store());
+        if (other != null && !other.equals(view.store())) {
+            boolean forgot = other.server.equals(view.id);
+            throw new Violation(
+                    "S1",
+                    view.id + " leads term " + term + ", as " + (forgot ? "it did before" : other.server + " does"));
+        }
+        if (!view.electorate().isElected(view.id, term)) {
+            throw new Violation(
+                    view.electorate().brokenByElectionOf(view.id, term),
+                    view.id + " leads term " + term + " without the votes of a quorum");
+        }
+        long committed = committedLog.committedBefore(term);
+        if (!view.log.hasCommitted(committed)) {
+            throw new Violation(
+                    "S4",
+                    view.id + " leads term " + term + " without everything that is committed, up to " + committed);
+        }
+        view.ledTerm = term;
+    }
+}

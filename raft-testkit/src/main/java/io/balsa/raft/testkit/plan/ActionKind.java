@@ -1,0 +1,41 @@
+package io.balsa.raft.testkit.plan;
+
+/** The kinds of admin actions. Each seed enables some of them. */
+public enum ActionKind {
+    /** Adds a non-member as a learner. */
+    ADD_LEARNER,
+    /** Adds a non-member, which becomes a voter once it has caught up. */
+    ADD_VOTER,
+    /** A learner becomes a voter. */
+    PROMOTE,
+    /** A voter becomes a learner. */
+    DEMOTE,
+    /** Removes a member, often the leader. */
+    REMOVE,
+    /** Replaces a member with another server. */
+    REPLACE,
+    /** Makes several changes at once, through a joint membership if more than one voter changes. */
+    SEVERAL,
+    /** Changes a member's address. */
+    MOVE,
+    /** Changes a member's election priority. */
+    PRIORITIZE,
+    /** Transfers leadership to a given voter, the best one, or an ineligible server. */
+    TRANSFER,
+    /** A snapshot is taken now. */
+    SNAPSHOT,
+    /** Exports the newest snapshot. */
+    EXPORT,
+    /** Turns PreVote and pipelining off and makes commands wait for a batch, or restores the plan's settings. */
+    SWITCH_SETTINGS,
+    /** Sends a request that must be refused without any effect. */
+    ILLEGAL;
+
+    /** Whether it changes the members or the voters. */
+    public boolean isOfMembership() {
+        return switch (this) {
+            case ADD_LEARNER, ADD_VOTER, PROMOTE, DEMOTE, REMOVE, REPLACE, SEVERAL, MOVE, PRIORITIZE -> true;
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,31 @@
+package io.balsa.raft.testkit.plan;
+
+/**
+ * A scheduled action of the operator.
+ *
+ * @param number its position among the run's actions, from 1
+ * @param atNanos the virtual time at which it is due
+ * @param asked the target server, counted from 1, or {@link #LEADER}
+ * @param moment the event that it waits for once it is due
+ * @param withinNanos the longest delay from the request to the fault, if the moment includes one
+ * @param chance the seed of its remaining choices
+ */
+public record AdminAction(
+        int number, long atNanos, ActionKind act, int asked, Trigger moment, long withinNanos, long chance) {
+
+    /** Stands for the leader at the time of the action. */
+    public static final int LEADER = 0;
+
+    @Override
+    public String toString() {
+        return "errand %d at %.6f s: %s, asks %s, %s, within %.6f s (chance %d)"
+                .formatted(
+                        number,
+                        atNanos / 1e9,
+                        act,
+                        asked == LEADER ? "the leader" : "server " + asked,
+                        moment,
+                        withinNanos / 1e9,
+                        chance);
+    }
+}

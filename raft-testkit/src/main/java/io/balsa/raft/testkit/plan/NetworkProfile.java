@@ -1,0 +1,63 @@
+package io.balsa.raft.testkit.plan;
+
+import io.balsa.raft.testkit.Draws;
+
+/**
+ * The delays and fault rates of all links.
+ *
+ * @param leastDelayNanos the minimum delay
+ * @param mostDelayNanos the maximum delay of a message that is not late
+ * @param inOrder whether a link preserves order, apart from late and duplicated messages
+ * @param loss the probability that a message is dropped
+ * @param duplication the probability that it arrives twice
+ * @param lateness the probability of a much longer delay, which may span elections
+ * @param staleness the probability that it arrives again up to a minute later
+ */
+public record NetworkProfile(
+        long leastDelayNanos,
+        long mostDelayNanos,
+        boolean inOrder,
+        double loss,
+        double duplication,
+        double lateness,
+        double staleness) {
+
+    /** A short delay and no faults. */
+    public static final NetworkProfile FAIR = new NetworkProfile(20_000, 200_000, true, 0, 0, 0, 0);
+
+    /** A message delayed for longer than this does not block those behind it. */
+    public static final long LATE_NANOS = 50_000_000L;
+
+    private static final long LATEST_NANOS = 6_000_000_000L;
+    private static final long STALEST_NANOS = 60_000_000_000L;
+
+    /** Draws the fate of one message. */
+    Fate fate(Draws chance) {
+        if (chance.chance(loss)) {
+            return Fate.LOST;
+        }
+        long delay = chance.chance(lateness)
+                ? chance.between(mostDelayNanos, Math.max(mostDelayNanos, LATEST_NANOS))
+                : chance.between(leastDelayNanos, mostDelayNanos);
+        if (chance.chance(duplication)) {
+            return new Fate(false, delay, chance.between(leastDelayNanos, 4 * mostDelayNanos));
+        }
+        if (chance.chance(staleness)) {
+            return new Fate(false, delay, chance.between(mostDelayNanos, STALEST_NANOS));
+        }
+        return Fate.arrives(delay);
+    }
+
+    @Override
+    public String toString() {
+        return "delay %.3f-%.3f ms, %s, loss %.3f, duplicates %.3f, late %.3f, stale %.4f"
+                .formatted(
+                        leastDelayNanos / 1e6,
+                        mostDelayNanos / 1e6,
+                        inOrder ? "in order" : "in any order",
+                        loss,
+                        duplication,
+                        lateness,
+                        staleness);
+    }
+}

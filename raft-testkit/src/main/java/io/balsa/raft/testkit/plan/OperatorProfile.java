@@ -1,0 +1,30 @@
+package io.balsa.raft.testkit.plan;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The operator's behaviour in a run.
+ *
+ * @param spares the number of servers outside the initial membership, which run and wait to be added
+ * @param acts the enabled kinds of actions
+ * @param actionIntervalNanos the mean time between actions
+ */
+public record OperatorProfile(int spares, Set<ActionKind> acts, long actionIntervalNanos) {
+
+    /** No actions and no spare servers. */
+    public static final OperatorProfile NONE = new OperatorProfile(0, Set.of(), 1_000_000_000L);
+
+    /** Puts the kinds in enum order, because actions are drawn from this set. */
+    public OperatorProfile {
+        acts = Collections.unmodifiableSet(new TreeSet<>(acts));
+    }
+
+    @Override
+    public String toString() {
+        return acts.isEmpty() && spares == 0
+                ? "no operator"
+                : "%d spare servers, an operator: %s each %.1f s".formatted(spares, acts, actionIntervalNanos / 1e9);
+    }
+}

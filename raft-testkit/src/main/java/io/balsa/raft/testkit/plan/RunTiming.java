@@ -1,0 +1,27 @@
+package io.balsa.raft.testkit.plan;
+
+/**
+ * The durations and rates of a run.
+ *
+ * @param chaosNanos the length of the chaos phase
+ * @param faultIntervalNanos the mean time between faults
+ * @param clients the number of clients
+ * @param clientPauseNanos the mean time from a client's reply to its next request
+ * @param quietTail whether clients are idle in the last third of the chaos phase, because any write hides some bugs
+ * @param sessionPercent the percentage of commands proposed in a session
+ * @param stability whether the liveness phase includes a period in which the leader must not change
+ */
+public record RunTiming(
+        long chaosNanos,
+        long faultIntervalNanos,
+        int clients,
+        long clientPauseNanos,
+        int sessionPercent,
+        boolean quietTail,
+        boolean stability) {
+
+    /** Returns a copy with this percentage of session commands. */
+    public RunTiming withSessions(int percent) {
+        return new RunTiming(chaosNanos, faultIntervalNanos, clients, clientPauseNanos, percent, quietTail, stability);
+    }
+}

@@ -1,0 +1,28 @@
+package io.balsa.raft.testkit.plan;
+
+/**
+ * A fault and the time at which it is injected.
+ *
+ * @param number its position among the run's faults, from 1
+ * @param atNanos the virtual time of injection
+ * @param victim the target server, counted from 1, or {@link #LEADER}
+ * @param lastsNanos its duration
+ * @param chance the seed of its remaining choices
+ */
+public record ScheduledFault(int number, long atNanos, Fault fault, int victim, long lastsNanos, long chance) {
+
+    /** Stands for the leader at the time of the fault. */
+    public static final int LEADER = 0;
+
+    @Override
+    public String toString() {
+        return "strike %d at %.6f s: %s of %s for %.6f s (chance %d)"
+                .formatted(
+                        number,
+                        atNanos / 1e9,
+                        fault,
+                        victim == LEADER ? "the leader" : "server " + victim,
+                        lastsNanos / 1e9,
+                        chance);
+    }
+}

@@ -1,0 +1,22 @@
+package io.balsa.raft.testkit.plan;
+
+/** The trigger of an admin action, often the least convenient moment. */
+public enum Trigger {
+    /** As soon as it is due. */
+    ANY,
+    /** Right after a leader is elected. */
+    NEW_LEADER,
+    /** While a snapshot is being sent. */
+    INSTALLING,
+    /** Right after a server has crashed. */
+    AFTER_CRASH,
+    /** As soon as it is due; the target server is partitioned soon after. */
+    THEN_CUT_OFF,
+    /** As soon as it is due; the target server crashes soon after. */
+    THEN_CRASH;
+
+    /** Whether the action waits for an event. */
+    public boolean isAwaited() {
+        return this == NEW_LEADER || this == INSTALLING || this == AFTER_CRASH;
+    }
+}

@@ -1,0 +1,132 @@
+package io.balsa.raft.testkit.workload;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SessionChannel;
+import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.testkit.Draws;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The channel from one client process to the cluster, connected to one server at a time. A reply may never arrive. */
+final class ClientChannel implements SessionChannel {
+
+    /** The client abandoned a request, which may still arrive. */
+    static final class NoAnswer extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        NoAnswer() {
+            super("the request timed out");
+        }
+    }
+
+    /** An executed command and its reply. */
+    record Answered(
+            @SuppressWarnings("ArrayRecordComponent") byte[] request, // never compared
+            long sequence,
+            SessionAnswer.Executed answer) {}
+
+    private static final class Attempt {
+        private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        private final long nanos;
+
+        Attempt(long nanos) {
+            this.nanos = nanos;
+        }
+    }
+
+    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final int REMEMBERED = 16;
+
+    private final Ledger ledger;
+    private final LongSupplier clock;
+    private final List<Attempt> attempts = new ArrayList<>(); // still pending
+    private final List<Answered> answered = new ArrayList<>();
+    private RaftNode node;
+    private boolean gone;
+
+    /** Connects to the server of this step. */
+    ClientChannel(Ledger ledger, Call call) {
+        this.ledger = ledger;
+        clock = call.clock();
+        node = call.node();
+    }
+
+    /** Switches to the server of this step. */
+    void moveTo(Call call) {
+        node = call.node();
+    }
+
+    /** Ends the process, which receives no further replies. */
+    void end() {
+        gone = true;
+        hangUp();
+    }
+
+    /** Abandons all pending requests. */
+    void hangUp() {
+        List.copyOf(attempts).forEach(this::giveUp);
+    }
+
+    boolean isGone() {
+        return gone;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> propose(byte[] request) {
+        Attempt attempt = new Attempt(clock.getAsLong());
+        if (gone) {
+            return CompletableFuture.failedFuture(new NoAnswer());
+        }
+        attempts.add(attempt);
+        byte[] sent = request.clone();
+        var unused = node.sessions().propose(request).whenComplete((byte[] bytes, @Nullable Throwable failure) -> {
+            attempts.remove(attempt);
+            if (failure == null) {
+                ledger.check(() -> remember(sent, bytes));
+            }
+            if (failure == null) {
+                attempt.answer.complete(bytes); // no effect if it was abandoned
+            } else {
+                attempt.answer.completeExceptionally(failure);
+            }
+        });
+        return attempt.answer;
+    }
+
+    private void remember(byte[] request, byte[] bytes) {
+        if (SessionAnswer.decode(bytes) instanceof SessionAnswer.Executed answer
+                && SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command) {
+            answered.add(new Answered(request, command.sequence(), answer));
+            if (answered.size() > REMEMBERED) {
+                answered.remove(0);
+            }
+        }
+    }
+
+    /** Abandons requests that have been pending for long, and occasionally recent ones. */
+    void losePatience(Call call) {
+        Draws chance = call.chance();
+        for (Attempt attempt : List.copyOf(attempts)) {
+            if (clock.getAsLong() - attempt.nanos > PATIENCE_NANOS || chance.chance(0.3)) {
+                giveUp(attempt);
+            }
+        }
+    }
+
+    private void giveUp(Attempt attempt) {
+        attempts.remove(attempt);
+        attempt.answer.completeExceptionally(new NoAnswer());
+    }
+
+    /** Picks one of the recently executed commands. */
+    Optional<Answered> anyAnswered(Draws chance) {
+        return answered.isEmpty() ? Optional.empty() : Optional.of(answered.get(chance.nextInt(answered.size())));
+    }
+}

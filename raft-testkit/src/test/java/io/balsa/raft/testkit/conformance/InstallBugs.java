@@ -1,0 +1,188 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.StorageBug.inMemory;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import java.util.List;
+
+/** Storage bugs in installing snapshots. */
+final class InstallBugs {
+
+    static final List<StorageBug> ALL = List.of(
+            inMemory("installing-keeps-what-follows", (correct, memo) -> new Emptied(correct) {
+                @Override
+                public void installSnapshot(SnapshotInfo snapshot) {
+                    super.installSnapshot(snapshot);
+                    isEmpty = true;
+                }
+            }),
+            inMemory("installing-replaces-a-shorter-log", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void installSnapshot(SnapshotInfo snapshot) {
+                    if (!runsFrom(snapshot.index()).isEmpty()) {
+                        super.installSnapshot(snapshot);
+                    }
+                }
+            }),
+            inMemory("installing-replaces-another-log", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void installSnapshot(SnapshotInfo snapshot) {
+                    List<EntryRun> behind = runsFrom(snapshot.index() + 1);
+                    super.installSnapshot(snapshot);
+                    if (runsFrom(snapshot.index() + 1).isEmpty()) {
+                        behind.forEach(old -> super.append(LogBugs.recoded(
+                                old, Math.max(old.term(), snapshot.last().term()), old.kind())));
+                    }
+                }
+            }),
+            inMemory("nothing-is-read-below-the-base", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public List<EntryRun> read(long from, long to, int maxBytes) {
+                    try {
+                        return super.read(from, to, maxBytes);
+                    } catch (StorageException e) {
+                        return List.of();
+                    }
+                }
+            }),
+            inMemory("nothing-is-written-below-the-base", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void append(EntryRun run) {
+                    try {
+                        super.append(run);
+                    } catch (IllegalArgumentException e) {
+                        boolean isBelow = String.valueOf(e.getMessage()).contains("cannot be appended");
+                        if (!isBelow) {
+                            throw e;
+                        }
+                    }
+                }
+            }),
+            inMemory("older-snapshots-change-nothing", (correct, memo) -> new Emptied(correct) {
+                @Override
+                public void installSnapshot(SnapshotInfo snapshot) {
+                    super.installSnapshot(snapshot);
+                    isEmpty = snapshot.index() < memo.installed;
+                    memo.installed = snapshot.index();
+                }
+            }),
+            inMemory("missing-snapshots-are-not-installed", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void installSnapshot(SnapshotInfo snapshot) {
+                    if (openSnapshot(snapshot.last()).isPresent()) {
+                        super.installSnapshot(snapshot);
+                    }
+                }
+            }),
+            inMemory("opening-finishes-installing", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    boolean isInstalled = state.base().index() <= memo.installed;
+                    return isInstalled ? state : AlteredState.base(state, LogPosition.ZERO);
+                }
+
+                @Override
+                public void installSnapshot(SnapshotInfo snapshot) {
+                    super.installSnapshot(snapshot);
+                    memo.installed = snapshot.index();
+                }
+            }),
+            inMemory("opening-takes-the-later-term", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    return AlteredState.hardState(super.open(identity, initialMembership), memo.hardState);
+                }
+
+                @Override
+                public void writeHardState(HardState hardState) {
+                    super.writeHardState(hardState);
+                    memo.hardState = hardState;
+                }
+            }),
+            inMemory("compaction-keeps-what-follows", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void compact(long index) {
+                    super.compact(index);
+                    memo.compacted = index;
+                }
+
+                @Override
+                public List<EntryRun> read(long from, long to, int maxBytes) {
+                    if (memo.compacted > 0 && from == memo.compacted + 1) {
+                        throw new StorageException("entry " + from + " is gone");
+                    }
+                    return super.read(from, to, maxBytes);
+                }
+            }),
+            inMemory("compaction-tells-the-base", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    LogPosition base = state.base();
+                    return base.index() == 0
+                            ? state
+                            : AlteredState.base(state, new LogPosition(base.index(), base.term() + 1));
+                }
+            }),
+            inMemory("compaction-needs-a-snapshot", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void compact(long index) {
+                    try {
+                        super.compact(index);
+                    } catch (IllegalArgumentException e) {
+                        memo.compacted = 0;
+                    }
+                }
+            }),
+            inMemory("compaction-may-be-repeated", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void compact(long index) {
+                    if (index <= memo.compacted) {
+                        throw new IllegalArgumentException("there are no entries up to " + index);
+                    }
+                    super.compact(index);
+                    memo.compacted = index;
+                }
+            }),
+            inMemory("log-goes-on-after-compaction", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void compact(long index) {
+                    super.compact(index);
+                    memo.compacted = index;
+                }
+
+                @Override
+                public void append(EntryRun run) {
+                    if (memo.compacted > 0 && run.firstIndex() == memo.compacted + 1) {
+                        throw new IllegalArgumentException("there is no entry before " + run);
+                    }
+                    super.append(run);
+                }
+            }));
+
+    private InstallBugs() {}
+
+    /** A storage whose log looks empty when it should not. */
+    private static class Emptied extends Wrapped {
+
+        boolean isEmpty;
+
+        Emptied(Storage correct) {
+            super(correct);
+        }
+
+        @Override
+        public List<EntryRun> read(long from, long to, int maxBytes) {
+            return isEmpty ? List.of() : super.read(from, to, maxBytes);
+        }
+    }
+}

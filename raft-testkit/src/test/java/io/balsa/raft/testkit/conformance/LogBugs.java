@@ -1,0 +1,194 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.StorageBug.inMemory;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StoredState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Storage bugs in appending and truncating. */
+final class LogBugs {
+
+    private static final int LONGEST = 1 << 20;
+
+    static final List<StorageBug> ALL = List.of(
+            inMemory("entries-are-kept", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void append(EntryRun run) {
+                    EntryKind kind = run.kind() == EntryKind.NO_OP ? EntryKind.COMMAND : run.kind();
+                    super.append(recoded(run, run.term(), kind));
+                }
+            }),
+            inMemory("any-size-is-kept", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void append(EntryRun run) {
+                    if (run.sizeBytes() <= LONGEST) {
+                        super.append(run);
+                        return;
+                    }
+                    byte[] cut = Arrays.copyOf(run.copyOfPayload(run.firstIndex()), LONGEST);
+                    super.append(EntryRun.of(run.firstIndex(), run.term(), run.kind(), List.of(cut)));
+                }
+            }),
+            inMemory("last-position-is-told", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    long firstTerm = state.termStarts().isEmpty()
+                            ? 0
+                            : state.termStarts().get(0).term();
+                    return AlteredState.last(state, new LogPosition(state.last().index(), firstTerm));
+                }
+            }),
+            inMemory("term-starts-are-told", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    int terms = state.termStarts().size();
+                    return AlteredState.termStarts(state, state.termStarts().subList(0, Math.max(0, terms - 1)));
+                }
+            }),
+            inMemory("memberships-are-told", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    int count = state.memberships().size();
+                    return AlteredState.memberships(state, state.memberships().subList(Math.max(0, count - 1), count));
+                }
+            }),
+            inMemory("nothing-is-promised-that-is-not-there", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    return AlteredState.promised(
+                            state,
+                            new LogPosition(
+                                    state.last().index() + 1, state.last().term()));
+                }
+            }),
+            inMemory("gaps-are-refused", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void append(EntryRun run) {
+                    try {
+                        super.append(run);
+                    } catch (IllegalArgumentException e) {
+                        boolean isGap = String.valueOf(e.getMessage()).contains("gap");
+                        if (!isGap) {
+                            throw e;
+                        }
+                    }
+                }
+            }),
+            inMemory("restarts-change-nothing", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    memo.opened++;
+                    return memo.opened < 30 ? state : AlteredState.hardState(state, Values.notVoted(memo.opened));
+                }
+            }),
+            inMemory("appending-drops-what-follows", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void append(EntryRun run) {
+                    List<EntryRun> behind = runsFrom(run.lastIndex() + 1);
+                    super.append(run);
+                    behind.forEach(old -> super.append(recoded(old, run.term(), old.kind())));
+                }
+            }),
+            inMemory("whole-log-can-be-dropped", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public void append(EntryRun run) {
+                    if (run.firstIndex() > 1 || runsFrom(1).isEmpty()) {
+                        super.append(run);
+                    }
+                }
+            }),
+            inMemory("dropped-entries-stay-away", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    return appendDropped(this, memo, state) ? reopened(identity, initialMembership) : state;
+                }
+
+                private StoredState reopened(NodeIdentity identity, Membership initialMembership) {
+                    super.close();
+                    return super.open(identity, initialMembership);
+                }
+
+                @Override
+                public void append(EntryRun run) {
+                    noteDropped(this, memo, run);
+                    super.append(run);
+                }
+            }),
+            inMemory("dropped-terms-are-not-told", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    List<LogPosition> starts = new ArrayList<>(state.termStarts());
+                    memo.dropped.forEach(run -> starts.add(new LogPosition(run.firstIndex(), run.term())));
+                    return AlteredState.termStarts(state, starts);
+                }
+
+                @Override
+                public void append(EntryRun run) {
+                    noteDropped(this, memo, run);
+                    super.append(run);
+                }
+            }),
+            inMemory("dropped-memberships-are-not-told", LogBugs::allMemberships),
+            inMemory("installing-replaces-memberships", LogBugs::allMemberships));
+
+    private LogBugs() {}
+
+    /** Reports every membership that was ever appended. */
+    private static Wrapped allMemberships(Storage correct, StorageBug.Memo memo) {
+        return new Wrapped(correct) {
+            @Override
+            public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                StoredState state = super.open(identity, initialMembership);
+                return AlteredState.memberships(state, memo.memberships);
+            }
+
+            @Override
+            public void append(EntryRun run) {
+                super.append(run);
+                if (run.kind() == EntryKind.MEMBERSHIP) {
+                    memo.memberships.addAll(run.entries());
+                }
+            }
+        };
+    }
+
+    static EntryRun recoded(EntryRun run, long term, EntryKind kind) {
+        List<byte[]> payloads = run.entries().stream().map(LogEntry::data).toList();
+        return EntryRun.of(run.firstIndex(), term, kind, payloads);
+    }
+
+    /** Records the entries that this run truncates without replacing. */
+    static void noteDropped(Wrapped storage, StorageBug.Memo memo, EntryRun run) {
+        memo.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
+    }
+
+    /** Appends those entries to the log again, and syncs. */
+    static boolean appendDropped(Wrapped storage, StorageBug.Memo memo, StoredState state) {
+        boolean any = false;
+        for (EntryRun run : memo.dropped) {
+            if (run.firstIndex() > state.last().index()) {
+                storage.inner.append(recoded(run, state.last().term(), run.kind()));
+                any = true;
+            }
+        }
+        memo.dropped.clear();
+        storage.inner.sync();
+        return any;
+    }
+}

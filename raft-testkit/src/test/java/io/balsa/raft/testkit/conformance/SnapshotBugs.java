@@ -1,0 +1,262 @@
+package io.balsa.raft.testkit.conformance;
+
+import static io.balsa.raft.testkit.conformance.StorageBug.inMemory;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.DamagedSnapshotException;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotFile;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.SnapshotSource;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StoredState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Storage bugs in taking and receiving snapshots. */
+final class SnapshotBugs {
+
+    static final List<StorageBug> ALL = List.of(
+            inMemory("snapshots-are-kept", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
+                    return super.beginSnapshot(last, 0, StorageFixture.INITIAL_MEMBERSHIP);
+                }
+            }),
+            inMemory(
+                    "file-sets-are-kept",
+                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        @Override
+                        public void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress)
+                                throws IOException {
+                            super.writeFiles(files.subList(1, files.size()), progress);
+                        }
+                    })),
+            inMemory(
+                    "snapshots-leave-the-log-alone",
+                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        @Override
+                        public SnapshotInfo commit() {
+                            SnapshotInfo taken = super.commit();
+                            correct.compact(taken.index());
+                            return taken;
+                        }
+                    })),
+            inMemory("newest-snapshot-is-told", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    memo.told = memo.told == null && state.snapshot().isPresent() ? state : memo.told;
+                    return memo.told == null ? state : AlteredState.snapshot(state, memo.told.snapshot());
+                }
+            }),
+            inMemory(
+                    "snapshots-are-read-from-anywhere",
+                    (correct, memo) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
+                        @Override
+                        public int read(long position, ByteBuffer into) {
+                            ByteBuffer little = into.slice(into.position(), Math.min(4096, into.remaining()));
+                            int read = super.read(position, little);
+                            into.position(into.position() + read);
+                            return read;
+                        }
+                    })),
+            inMemory("missing-snapshots-are-not-opened", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public Optional<SnapshotSource> openSnapshot(LogPosition last) {
+                    return super.openSnapshot(last)
+                            .or(() -> super.openSnapshot(new LogPosition(last.index(), last.term() + 1)));
+                }
+            }),
+            inMemory(
+                    "unfinished-snapshots-are-invisible",
+                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        private boolean isCommitted;
+
+                        @Override
+                        public SnapshotInfo commit() {
+                            isCommitted = true;
+                            return super.commit();
+                        }
+
+                        @Override
+                        public void close() {
+                            if (!isCommitted) {
+                                commit();
+                            }
+                        }
+                    })),
+            inMemory(
+                    "sinks-know-their-position",
+                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        @Override
+                        public long position() {
+                            return 0;
+                        }
+                    })),
+            inMemory("one-sink-at-a-time", (correct, memo) -> new Wrapped(correct) {
+                private @Nullable SnapshotSink open;
+
+                @Override
+                public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
+                    if (open != null) {
+                        open.close();
+                    }
+                    open = super.beginSnapshot(last, membershipIndex, membership);
+                    return open;
+                }
+            }),
+            inMemory(
+                    "commit-ends-a-sink",
+                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        private boolean isCommitted;
+
+                        @Override
+                        public void write(ByteBuffer bytes) {
+                            if (!isCommitted) {
+                                super.write(bytes);
+                            }
+                        }
+
+                        @Override
+                        public SnapshotInfo commit() {
+                            isCommitted = true;
+                            return super.commit();
+                        }
+                    })),
+            inMemory(
+                    "snapshots-stay-while-they-are-read",
+                    (correct, memo) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
+                        @Override
+                        public int read(long position, ByteBuffer into) {
+                            return correct.openSnapshot(info().last())
+                                    .orElseThrow(() -> new StorageException("it is gone"))
+                                    .read(position, into);
+                        }
+                    })),
+            inMemory(
+                    "received-snapshots-are-kept",
+                    (correct, memo) -> withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        @Override
+                        public SnapshotInfo commit() {
+                            SnapshotInfo received = super.commit();
+                            return new SnapshotInfo(
+                                    received.last(),
+                                    received.membershipIndex(),
+                                    received.membership(),
+                                    received.sizeBytes(),
+                                    received.checksum() + 1);
+                        }
+                    })),
+            inMemory("transfers-go-on", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+                    forgetTransfer(correct);
+                    return super.receiveSnapshot(announced);
+                }
+            }),
+            inMemory("transfers-survive-restarts", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                    StoredState state = super.open(identity, initialMembership);
+                    forgetTransfer(correct);
+                    return state;
+                }
+            }),
+            inMemory("transfers-are-not-mixed", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+                    @Nullable SnapshotInfo begun = memo.snapshot;
+                    SnapshotInfo taken = begun != null && begun.last().equals(announced.last()) ? begun : announced;
+                    memo.snapshot = taken;
+                    return super.receiveSnapshot(taken);
+                }
+            }),
+            inMemory("unfinished-transfers-are-invisible", (correct, memo) -> new Wrapped(correct) {
+                @Override
+                public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+                    memo.snapshot = announced;
+                    return super.receiveSnapshot(announced);
+                }
+
+                @Override
+                public Optional<SnapshotSource> openSnapshot(LogPosition last) {
+                    return super.openSnapshot(last)
+                            .or(() -> Optional.ofNullable(memo.snapshot)
+                                    .filter(part -> part.last().equals(last))
+                                    .map(SnapshotBugs::emptySource));
+                }
+            }),
+            inMemory(
+                    "damaged-transfers-are-refused",
+                    (correct, memo) -> withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
+                        @Override
+                        public SnapshotInfo commit() {
+                            try {
+                                return super.commit();
+                            } catch (DamagedSnapshotException e) {
+                                return Values.announced(new LogPosition(9, 2), "announced");
+                            }
+                        }
+                    })));
+
+    private SnapshotBugs() {}
+
+    private static void forgetTransfer(Storage correct) {
+        correct.receiveSnapshot(Values.announced(new LogPosition(1, 1), "another"))
+                .close();
+    }
+
+    private static SnapshotSource emptySource(SnapshotInfo info) {
+        return new SnapshotSource() {
+            @Override
+            public SnapshotInfo info() {
+                return info;
+            }
+
+            @Override
+            public int read(long position, ByteBuffer into) {
+                return 0;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** Injects a bug into the sinks of local snapshots. */
+    static Wrapped withSink(Storage correct, UnaryOperator<SnapshotSink> bug) {
+        return new Wrapped(correct) {
+            @Override
+            public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
+                return bug.apply(super.beginSnapshot(last, membershipIndex, membership));
+            }
+        };
+    }
+
+    /** Injects a bug into the sinks of received snapshots. */
+    static Wrapped withTransfer(Storage correct, UnaryOperator<SnapshotSink> bug) {
+        return new Wrapped(correct) {
+            @Override
+            public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+                return bug.apply(super.receiveSnapshot(announced));
+            }
+        };
+    }
+
+    private static Wrapped withSource(Storage correct, UnaryOperator<SnapshotSource> bug) {
+        return new Wrapped(correct) {
+            @Override
+            public Optional<SnapshotSource> openSnapshot(LogPosition last) {
+                return super.openSnapshot(last).map(bug);
+            }
+        };
+    }
+}

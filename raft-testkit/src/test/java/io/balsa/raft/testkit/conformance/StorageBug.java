@@ -1,0 +1,105 @@
+package io.balsa.raft.testkit.conformance;
+
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.FileStorage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A storage with a deliberate bug.
+ *
+ * @param promise the name of the rule that it breaks
+ * @param storage the faulty storage
+ */
+record StorageBug(String promise, StorageUnderTest storage) {
+
+    /** State that a faulty storage keeps outside the store, across restarts. */
+    static final class Memo {
+        final List<LogEntry> memberships = new ArrayList<>();
+        final List<EntryRun> dropped = new ArrayList<>();
+        HardState hardState = HardState.INITIAL;
+
+        @Nullable
+        NodeIdentity owner;
+
+        @Nullable
+        StoredState told;
+
+        @Nullable
+        SnapshotInfo snapshot;
+
+        long compacted;
+        long installed;
+        int opened;
+        boolean crashed;
+    }
+
+    /** Wraps a correct storage in a faulty one. */
+    @FunctionalInterface
+    interface InMemory {
+        Storage around(Storage correct, Memo memo);
+    }
+
+    /** Wraps a correct storage on this disk in a faulty one. */
+    @FunctionalInterface
+    interface OnDisk {
+        Storage on(Disk disk);
+    }
+
+    static StorageBug inMemory(String promise, InMemory bug) {
+        return new StorageBug(promise, new MemoryUnderTest(bug));
+    }
+
+    static StorageBug onDisk(String promise, OnDisk bug) {
+        return new StorageBug(promise, new OnSimulatedDisk(bug::on));
+    }
+
+    static FileStorage fileStorage(Disk disk) {
+        return FileStorage.builder(disk).segmentBytes(8192).build();
+    }
+
+    @Override
+    public String toString() {
+        return promise;
+    }
+
+    /** An in-memory storage, optionally with a bug. */
+    record MemoryUnderTest(InMemory bug) implements StorageUnderTest {
+
+        /** The correct storage. */
+        static final MemoryUnderTest CORRECT = new MemoryUnderTest((correct, memo) -> correct);
+
+        @Override
+        public Store newStore() {
+            MemoryStorage memory = new MemoryStorage();
+            Memo memo = new Memo();
+            return new Store() {
+                @Override
+                public Storage storage() {
+                    return bug.around(memory, memo);
+                }
+
+                @Override
+                public void crash(long seed) {
+                    memory.loseUnsynced();
+                    memo.crashed = true;
+                }
+            };
+        }
+
+        @Override
+        public Set<Ability> abilities() {
+            return Set.of(Ability.THREADS, Ability.CRASH);
+        }
+    }
+}
