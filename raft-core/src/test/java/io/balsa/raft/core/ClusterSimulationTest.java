@@ -112,7 +112,7 @@ class ClusterSimulationTest {
     }
 
     private static SimulatedNode leader(SimulatedCluster cluster) {
-        return cluster.leader().orElseThrow(() -> new AssertionError("nobody leads: " + cluster.describe()));
+        return cluster.leader().orElseThrow(() -> new AssertionError("no leader: " + cluster.describe()));
     }
 
     private static CoreSettings settings(Random random) {

@@ -273,7 +273,7 @@ final class SimulatedCluster {
             throw new AssertionError("more is on its way to a follower than " + settings.window());
         }
         server.takeSent().forEach(message -> send(server, message));
-        server.takeNotices().forEach(notice -> told(node, notice));
+        server.takeNotices().forEach(notice -> onNotice(node, notice));
         if (server.isWriting() && !node.syncsSoon) {
             node.syncsSoon = true;
             in(
@@ -348,7 +348,7 @@ final class SimulatedCluster {
         }
     }
 
-    private void told(SimulatedNode node, Notice notice) {
+    private void onNotice(SimulatedNode node, Notice notice) {
         if (notice instanceof Notice.ReadReady ready) {
             node.reads.remove(ready.read());
             checks.onReadReady(ready);
@@ -359,7 +359,7 @@ final class SimulatedCluster {
             node.reads.remove(ready.read());
             checks.onLeaseReady(ready);
         } else {
-            operator.told(node, notice);
+            operator.onNotice(node, notice);
         }
     }
 

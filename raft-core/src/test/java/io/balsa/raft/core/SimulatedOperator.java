@@ -145,7 +145,7 @@ final class SimulatedOperator {
     }
 
     /** Checks a notice that may answer a request. */
-    void told(SimulatedNode node, Notice notice) {
+    void onNotice(SimulatedNode node, Notice notice) {
         if (notice instanceof Notice.ChangeDone done) {
             check(!answered(node, done.request()).transfer, notice);
             check(
@@ -168,7 +168,7 @@ final class SimulatedOperator {
     private Asked answered(SimulatedNode node, long request) {
         Asked asked = open.remove(request);
         if (asked == null || !asked.server.equals(node.id())) {
-            throw new AssertionError(node.id() + " answers request " + request + ", which nobody waits for");
+            throw new AssertionError(node.id() + " answers request " + request + ", which is not pending");
         }
         return asked;
     }

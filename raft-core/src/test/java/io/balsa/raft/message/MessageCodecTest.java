@@ -222,14 +222,14 @@ class MessageCodecTest {
         int malformed = 0;
 
         for (int i = 0; i < 200_000; i++) {
-            byte[] damaged = damage(messages.get(random.nextInt(messages.size())), random);
+            byte[] damaged = corrupt(messages.get(random.nextInt(messages.size())), random);
             malformed += isMessage(damaged) ? 0 : 1;
         }
 
         assertThat(malformed).isBetween(50_000, 199_000);
     }
 
-    private static byte[] damage(byte[] bytes, Random random) {
+    private static byte[] corrupt(byte[] bytes, Random random) {
         byte[] damaged = Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(2 * bytes.length) : bytes.length);
         int changes = 1 + random.nextInt(4);
         for (int i = 0; i < changes && damaged.length > 0; i++) {
