@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A bit that was synced turns over")
+@DisplayName("A bit flip in synced data")
 class BitRotTest {
 
     private static final int SEEDS = 4000;
@@ -46,7 +46,7 @@ class BitRotTest {
     @Tag("long")
     @ParameterizedTest(name = "only where something was written: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("in a store that was closed: it is refused, or all is there")
+    @DisplayName("in a closed store is detected, or loses nothing")
     void afterAClose(boolean onlyWritten) {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Draws draws = new Draws(seed);
@@ -70,7 +70,7 @@ class BitRotTest {
 
     @ParameterizedTest(name = "only where something was written: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("in one that was not: the same, save that the batch that was synced last may be taken for torn")
+    @DisplayName("after a crash is detected or loses nothing, except that the last synced batch may look torn")
     void afterACrash(boolean onlyWritten) {
         Crash[] modes = Crash.values();
         for (int seed = 1; seed <= SEEDS; seed++) {
@@ -91,7 +91,7 @@ class BitRotTest {
     }
 
     @Test
-    @DisplayName("while the store is open: a read is refused, or right")
+    @DisplayName("in an open store makes a read fail or leaves it correct")
     void whileOpen() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Draws draws = new Draws(seed);

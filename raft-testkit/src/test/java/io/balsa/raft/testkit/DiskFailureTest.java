@@ -25,7 +25,7 @@ class DiskFailureTest {
     private static final int STEPS = 60;
 
     @Test
-    @DisplayName("at any operation: says which file and why, and tries nothing again")
+    @DisplayName("at any operation: reports the file and the cause, and does not retry")
     void anyOperation() {
         Map<String, Integer> failures = new TreeMap<>();
         for (int operation = 0; ; operation++) {
@@ -68,7 +68,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("once when entries are read: reads them again, and goes on")
+    @DisplayName("once while entries are read: retries the read and continues")
     void failedRead() {
         FailAt faults = FailAt.error();
         SimulatedDisk disk = new SimulatedDisk("disk", faults);
@@ -87,7 +87,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("when it is opened: says so, and may be opened once the disk is well")
+    @DisplayName("during opening: reports it, and can be opened once the disk recovers")
     void failedOpening() {
         FailAt faults = FailAt.error().after(0);
         FileStorage storage = StorageScenario.storageOn(new SimulatedDisk("disk", faults));
@@ -103,8 +103,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName(
-            "because it is full: says so in one sentence, can be read again after a restart, written when there is room")
+    @DisplayName("because it is full: reports it, is readable after a restart, and writable once there is space")
     void fullDisk() {
         for (int capacity = 0; capacity < 60_000; capacity += 777) {
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
@@ -150,7 +149,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("that reads and writes little at a time: does the same as ever")
+    @DisplayName("to complete reads and writes in one call: behaves as usual")
     void shortReadsAndWrites() {
         for (int seed = 0; seed < 50; seed++) {
             Draws draws = new Draws(seed);
@@ -176,7 +175,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("in a sync, and then takes a second one as if all were well: the second one is never asked for")
+    @DisplayName("in a sync whose retry would falsely succeed: never retries it")
     void failedForceIsNotTriedAgain() {
         int[] forces = {0};
         SimulatedDisk disk = new SimulatedDisk("disk", (operation, file) -> {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("The power of a simulated disk is cut at, or in, every operation of a file storage")
+@DisplayName("A power cut before or during each operation of a file storage")
 class DiskPowerCutTest {
 
     private static final List<Crash> MODES = List.of(Crash.values());
@@ -32,7 +32,7 @@ class DiskPowerCutTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("and once more while it recovers: what was synced is found, and stays")
+    @DisplayName("and again during recovery never loses synced data")
     void everyOperation(Crash mode) {
         int before = cuts;
         for (int seed = 1; seed <= SEEDS; seed++) {
@@ -86,7 +86,7 @@ class DiskPowerCutTest {
     }
 
     @Test
-    @DisplayName("but one that only pretends to sync is found out")
+    @DisplayName("exposes a disk that ignores syncs")
     void noticesALyingDisk() {
         SimulatedDisk disk = SimulatedDisk.lying("disk", SimulatedDisk.Faults.NONE);
         StorageScenario scenario = new StorageScenario(disk, new Draws(1));

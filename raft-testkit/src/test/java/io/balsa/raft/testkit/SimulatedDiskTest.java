@@ -73,7 +73,7 @@ class SimulatedDiskTest {
 
     @ParameterizedTest(name = "{0} carried out: {1}")
     @CsvSource({"0, 0123456789", "0.5, abcde56789", "0.99, abcdefghi9", "1, abcdefghij"})
-    @DisplayName("can lose its power in the middle of a write, of which a part then may reach it")
+    @DisplayName("can lose power during a write, which may then be partial")
     void powerCutInAWrite(double part, String expected) throws IOException {
         DiskFile file = durable("file", "0123456789");
         cutAt(Operation.WRITE, part);
@@ -86,7 +86,7 @@ class SimulatedDiskTest {
 
     @ParameterizedTest(name = "{0} carried out: {1}")
     @CsvSource({"0, false", "0.4, false", "0.5, true", "1, true"})
-    @DisplayName("can lose its power in another operation, which has been carried out then or not")
+    @DisplayName("can lose power during any other operation, which then happens completely or not at all")
     void powerCutInAnotherOperation(double part, boolean done) throws IOException {
         DiskFile file = durable("file", "old");
         write(file, "new", 0);
@@ -102,7 +102,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("is dead without power, and what was open then is dead for good")
+    @DisplayName("fails every operation without power, and invalidates open handles for good")
     void isDeadWithoutPower() throws IOException {
         DiskFile file = durable("file", "0123456789");
         cutAt(Operation.WRITE, 0);
@@ -137,7 +137,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("can be full: it then takes as much as there is room for, until there is more")
+    @DisplayName("can be full, and then writes only what fits until space is freed")
     void canBeFull() throws IOException {
         DiskFile file = durable("file", "0123456789");
         disk.capacity(15);
@@ -158,7 +158,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("forgets what a sync failed to make durable, whatever is synced later")
+    @DisplayName("drops the data of a failed sync, even if later syncs succeed")
     void failedSync() throws IOException {
         DiskFile file = durable("file", "0123456789");
         write(file, "abc", 0);
@@ -179,7 +179,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("keeps a cut and the growth after it, or neither, but never shows what was cut")
+    @DisplayName("keeps both a truncation and later growth or neither, and never shows the truncated data")
     void cutAndGrown() throws IOException {
         DiskFile file = durable("file", "0123456789");
         file.truncate(4);
@@ -192,7 +192,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("may show old bytes of a deleted file where a new one was growing, but not where it was durable")
+    @DisplayName("may show a deleted file's bytes where a new file was growing, but never over durable data")
     void staleBlocks() throws IOException {
         Set<String> seen = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
@@ -219,7 +219,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("may keep a new name and lose what the file holds")
+    @DisplayName("may keep a new file's name and lose its contents")
     void nameWithoutContents() throws IOException {
         Set<String> seen = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
@@ -237,7 +237,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("rots where it was written and synced, or anywhere, and says where")
+    @DisplayName("flips a bit in synced data, or anywhere, and reports its location")
     void rots() throws IOException {
         DiskFile file = durable("file", "0123456789");
         file.preallocate(1000);

@@ -59,7 +59,7 @@ class SimulationExampleTest {
 
     @Tag("long")
     @Test
-    @DisplayName("survives what may happen to a cluster")
+    @DisplayName("survives cluster faults")
     void survives() {
         SIMULATION.seeds(1, 20).run().assertPassed();
     }
@@ -85,7 +85,7 @@ class SimulationExampleTest {
     }
 
     @Test
-    @DisplayName("is what docs/simulation.md shows, but for names in words and the way it is folded")
+    @DisplayName("matches docs/simulation.md, apart from display names and line breaks")
     void isWhatTheDocumentShows() throws IOException {
         String compiled = words(Files.readString(
                 Path.of("src", "test", "java", "io", "balsa", "raft", "testkit", "SimulationExampleTest.java")));

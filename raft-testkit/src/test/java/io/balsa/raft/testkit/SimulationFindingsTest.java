@@ -61,7 +61,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("counts in something that all replicas share, at the first command")
+    @DisplayName("uses a counter shared by all replicas, at the first command")
     void sharedCounter() {
         AtomicInteger shared = new AtomicInteger();
 
@@ -77,7 +77,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("answers by who it is, at the first command")
+    @DisplayName("returns its own identity, at the first command")
     void identity() {
         SimulationFailure failure = found(of((instance, command) -> "I am " + instance));
 
@@ -86,7 +86,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("begins to differ later, at the first command at which it does")
+    @DisplayName("diverges later, at the first divergent command")
     void laterDifference() {
         SimulationFailure failure = found(of((instance, command) -> command < 5 ? "" : "I am " + instance));
 
@@ -122,7 +122,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("throws on every replica, and says so plainly")
+    @DisplayName("throws on every replica, and reports that clearly")
     void throwsOnAll() {
         SimulationReport report = of((instance, command) -> {
                     if (command == 4) {
@@ -143,7 +143,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("answers null")
+    @DisplayName("returns null")
     void answersNull() {
         SimulationFailure failure = found(Simulation.of(NullResult::new).seeds(1, 1));
 
@@ -183,7 +183,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("answers alike and holds something else, at the first command after which it does")
+    @DisplayName("returns equal results but holds different state, at the first command that causes it")
     void differentState() {
         AtomicInteger instances = new AtomicInteger();
         Simulation<HiddenState> simulation = Simulation.of(() -> new HiddenState(instances.incrementAndGet()))
@@ -198,7 +198,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("shows by a query only that it holds something else")
+    @DisplayName("holds different state that only a query reveals")
     void differentQuery() {
         AtomicInteger instances = new AtomicInteger();
 
@@ -211,7 +211,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("is asked by a query for something that it goes on to change")
+    @DisplayName("returns mutable state from a query")
     void leakingQuery() {
         Simulation<Hoarding> simulation = Simulation.of(Hoarding::new).seeds(1, 1);
 
@@ -243,7 +243,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("uses the array of a result again")
+    @DisplayName("reuses a result array")
     void reusesResult() {
         SimulationFailure failure = found(Simulation.<StateMachine>of(() -> {
                     byte[] reused = new byte[1];
@@ -259,7 +259,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("is asked in vain, because what draws the commands or asks the queries throws")
+    @DisplayName("has a command or query generator that throws")
     void optionsThrow() {
         Simulation<StateMachine> simulation = of((instance, command) -> "");
 
@@ -301,7 +301,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("is not there, because its supplier throws")
+    @DisplayName("has a supplier that throws")
     void supplierThrows() {
         SimulationFailure failure = found(Simulation.<StateMachine>of(() -> {
                     throw new IllegalStateException("none left");
@@ -314,7 +314,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("fails, and tells the seed, what was found, the options and how to repeat it")
+    @DisplayName("fails, and reports the seed, the failure, the options and how to repeat it")
     void assertion() {
         SimulationReport report = of((instance, command) -> "I am " + instance)
                 .describe(command -> "a command of " + command.length)

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
-@DisplayName("A simulation, of a state machine that takes snapshots,")
+@DisplayName("A simulation of a state machine with snapshots")
 class SimulationSnapshotsTest {
 
     private static final int SEEDS = 12;
@@ -110,13 +110,13 @@ class SimulationSnapshotsTest {
     }
 
     @Test
-    @DisplayName("finds nothing if they hold everything")
+    @DisplayName("passes if they hold the whole state")
     void passes() {
         run(Counting::new, true).assertPassed();
     }
 
     @Test
-    @DisplayName("finds that they do not hold all of the state")
+    @DisplayName("detects that they omit part of the state")
     void forgetful() {
         SimulationReport report = run(Forgetful::new, true);
 
@@ -125,7 +125,7 @@ class SimulationSnapshotsTest {
     }
 
     @Test
-    @DisplayName("finds by the answers that they do not hold what they should, without knowing the state")
+    @DisplayName("detects a wrong restore from results alone, without state comparison")
     void unclean() {
         SimulationReport report = run(Unclean::new, false);
 
@@ -134,13 +134,13 @@ class SimulationSnapshotsTest {
     }
 
     @Test
-    @DisplayName("finds that they are written too late")
+    @DisplayName("detects that they hold the state at the write instead of the capture")
     void late() {
         finds(run(Late::new, true));
     }
 
     @Test
-    @DisplayName("finds that they cannot be read")
+    @DisplayName("detects that they cannot be read")
     void unreadable() {
         SimulationReport report = run(Unreadable::new, false);
 

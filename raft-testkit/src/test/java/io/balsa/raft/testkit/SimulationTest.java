@@ -37,7 +37,7 @@ class SimulationTest {
 
     @Tag("long")
     @Test
-    @DisplayName("finds nothing in an honest one, and tells what happened")
+    @DisplayName("passes a correct one, and reports the totals")
     void honest() {
         SimulationReport report = counting().seeds(1, SEEDS).threads(2).run();
 
@@ -70,7 +70,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("is another one if commands or answers are other ones")
+    @DisplayName("has a different hash if commands or results differ")
     void hashKnowsCommandsAndAnswers() {
         SimulationReport empty = answering(new byte[0]).run();
         SimulationReport other = answering(new byte[1]).run();
@@ -84,15 +84,15 @@ class SimulationTest {
 
     private static Simulation<StateMachine> answering(byte[] answer) {
         return Simulation.<StateMachine>of(() -> {
-                    AtomicInteger own =
-                            new AtomicInteger(); // without a captured value, Java would reuse one lambda instance
+                    // without a captured value, Java would reuse one lambda instance
+                    AtomicInteger own = new AtomicInteger();
                     return command -> own.incrementAndGet() > 0 ? answer.clone() : new byte[0];
                 })
                 .seeds(3, 1);
     }
 
     @Test
-    @DisplayName("needs no option, and has as many servers as it should")
+    @DisplayName("needs no options, and uses the requested number of servers")
     void servers() {
         for (int servers : new int[] {1, 2, 5}) {
             Simulation.of(Counting::new).servers(servers).seeds(1, 2).run().assertPassed();
@@ -103,7 +103,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("finds nothing in an honest one on seven servers either")
+    @DisplayName("passes a correct one on seven servers")
     void seven() {
         SimulationReport report = counting().servers(7).seeds(1, 10).threads(2).run();
 
@@ -131,7 +131,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("tells how far it has come after each seed")
+    @DisplayName("reports progress after each seed")
     void progress() {
         List<SimulationProgress> told = new ArrayList<>();
 
@@ -146,7 +146,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("ends if whoever listens throws")
+    @DisplayName("ends if the progress listener throws")
     void listenerThrows() {
         for (int threads = 1; threads <= 2; threads++) {
             Simulation<Counting> simulation = counting()
@@ -162,7 +162,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("comes as one simulation for each seed")
+    @DisplayName("splits into one simulation per seed")
     void eachSeed() {
         assertThat(counting().seeds(5, 3).eachSeed().map(Simulation::toString))
                 .containsExactly("seed 5", "seed 6", "seed 7");
@@ -170,7 +170,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("changes nothing in the one from which an option makes another")
+    @DisplayName("is not modified by setting an option")
     void isImmutable() {
         Simulation<Counting> simulation = counting().seeds(1, 2);
 
@@ -179,7 +179,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("refuses options that make no sense")
+    @DisplayName("rejects invalid options")
     void refusesOptions() {
         refuses(() -> counting().seeds(1, 0), "invalid seed range: 1 is the first of 0 seeds");
         refuses(

@@ -34,7 +34,7 @@ class VoteSurvivesRepairTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("outlives the repair of a later one whose sync has failed")
+    @DisplayName("survives the repair of a later vote whose sync failed")
     void survives(Crash mode) {
         int cuts = 0;
         for (long operation = 0; operation < 40; operation++) {
@@ -75,7 +75,7 @@ class VoteSurvivesRepairTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("outlives the change after a close whose copy of it was never synced")
+    @DisplayName("survives the next change after a close that failed to sync its copy")
     void survivesACloseThatFailed(Crash mode) {
         int cuts = 0;
         for (long operation = 0; operation < 10; operation++) {

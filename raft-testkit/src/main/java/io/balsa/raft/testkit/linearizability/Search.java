@@ -152,8 +152,8 @@ final class Search<S, I, O> {
     private final class Level {
 
         private final List<Integer> candidates = new ArrayList<>(); // positions in answered
-        private final List<Configuration<S, I, O>> configurations =
-                new ArrayList<>(); // by increasing number of effects
+        // by increasing number of effects
+        private final List<Configuration<S, I, O>> configurations = new ArrayList<>();
         private long firstReturn = Operation.NEVER;
         private int configuration;
         private int candidate;

@@ -21,8 +21,8 @@ import java.util.function.Function;
 final class CatchUpRules {
 
     private final ServerView leader;
-    private final Map<NodeId, Long> acknowledged =
-            new HashMap<>(); // excludes retracted acknowledgements; never iterated
+    // excludes retracted acknowledgements; never iterated
+    private final Map<NodeId, Long> acknowledged = new HashMap<>();
 
     CatchUpRules(ServerView leader) {
         this.leader = leader;

@@ -11,8 +11,8 @@ final class KnownEntries {
 
     private long[] terms = new long[64];
     private long[] hashes = new long[64];
-    private long[] @Nullable [] others =
-            new long[64][]; // by index: pairs of term and hash, for all terms but the first
+    // by index: pairs of term and hash, for all terms but the first
+    private long[] @Nullable [] others = new long[64][];
 
     /** Whether this hash matches the one known for this index and term. The first hash is recorded. */
     boolean agree(long index, long term, long hash) {

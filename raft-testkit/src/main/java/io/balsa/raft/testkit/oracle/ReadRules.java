@@ -44,8 +44,8 @@ final class ReadRules {
     private final Limits limits;
     private final Map<Long, Long> sentNanos = new HashMap<>(); // by round of this term; never iterated
     private final Map<ReadId, After> asked = new HashMap<>(); // never iterated
-    private final Map<NodeId, Map<Long, Long>> confirmed =
-            new HashMap<>(); // latest round, by server and store; never iterated
+    // latest round, by server and store; never iterated
+    private final Map<NodeId, Map<Long, Long>> confirmed = new HashMap<>();
     private final Set<Long> numbers; // ids of the reads forwarded by earlier incarnations
     private final Set<Long> numbersOfIncarnation = new HashSet<>();
     private final List<Membership> memberships = new ArrayList<>(); // those in effect since the last Ready, in order

@@ -72,8 +72,8 @@ final class ServerView {
     boolean hasLived;
     boolean keepsTombstone; // a new store inherits term and vote
     boolean isDamaged; // its disk has lost an unknown amount of data
-    LogPosition promised =
-            LogPosition.ZERO; // the end of its durable log at startup, including entries lost to corruption
+    // the end of its durable log at startup, including entries lost to corruption
+    LogPosition promised = LogPosition.ZERO;
     boolean mayCampaign; // it has a vote, or had one before its last Ready
     long campaignedTerm; // the last term in which it campaigned as a voter
     Membership initialMembership; // the membership in effect while its log has none

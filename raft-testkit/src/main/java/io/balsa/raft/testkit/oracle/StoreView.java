@@ -33,10 +33,10 @@ final class StoreView {
     private long droppable; // the storage may compact up to this index
     private long acknowledged; // the last index acknowledged to a leader
     private long acknowledgedHash;
-    private LogPosition promised =
-            LogPosition.ZERO; // the end of the log before the corruption, which the store remembers
-    private final List<LogMirror> lost =
-            new ArrayList<>(); // the logs held before the corruption, until the repair ends
+    // the end of the log before the corruption, which the store remembers
+    private LogPosition promised = LogPosition.ZERO;
+    // the logs held before the corruption, until the repair ends
+    private final List<LogMirror> lost = new ArrayList<>();
     private boolean underRepair;
 
     /** An empty store of a server that knows this membership. */

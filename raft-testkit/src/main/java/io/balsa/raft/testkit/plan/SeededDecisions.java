@@ -24,8 +24,8 @@ public final class SeededDecisions implements Decisions {
         List<Fault> faults = new ArrayList<>(plan.faults());
         faults.remove(Fault.FALSE_DEATH);
         if (faults.contains(Fault.POWER_CUT)) {
-            faults.addAll(List.of(
-                    Fault.POWER_CUT, Fault.POWER_CUT)); // weighted up, because few power cuts find unsynced data
+            // weighted up, because few power cuts find unsynced data
+            faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT));
         }
         Draws draws = Draws.stream(plan.seed(), "nemesis");
         long mean = plan.timing().faultIntervalNanos();
@@ -76,8 +76,8 @@ public final class SeededDecisions implements Decisions {
         List<ActionKind> acts = new ArrayList<>(plan.operatorProfile().acts());
         Draws draws = Draws.stream(plan.seed(), "operator");
         long mean = plan.operatorProfile().actionIntervalNanos();
-        long within =
-                3 * plan.networkProfile().mostDelayNanos() + SECOND / 100; // when only some servers have received it
+        // when only some servers have received it
+        long within = 3 * plan.networkProfile().mostDelayNanos() + SECOND / 100;
         long at = draws.between(SECOND, 2 * SECOND + mean);
         while (at < plan.timing().chaosNanos() && !acts.isEmpty()) {
             ActionKind act = acts.get(draws.nextInt(acts.size()));

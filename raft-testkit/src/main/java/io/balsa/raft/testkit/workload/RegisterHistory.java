@@ -35,8 +35,8 @@ import java.util.TreeSet;
 final class RegisterHistory {
 
     private static final long MOST_STEPS = 5_000_000;
-    private static final long STEPS_OF_SAMPLE =
-            200_000; // more steps would only cost time, since an order is known to exist
+    // more steps would only cost time, since an order is known to exist
+    private static final long STEPS_OF_SAMPLE = 200_000;
 
     /**
      * Commands with equal bytes: their ids in proposal order, and the log indexes that no acknowledgement accounts for.
@@ -48,10 +48,10 @@ final class RegisterHistory {
     private final Set<Long> commands = new TreeSet<>(); // not yet ended in the history
     private final Map<ByteBuffer, Equal> equals = new LinkedHashMap<>();
     private final Map<Long, Equal> equalTo = new HashMap<>(); // by command id; never iterated
-    private final Map<Long, RegisterModel.Output> applied =
-            new HashMap<>(); // results of applied commands; never iterated
-    private final Set<Long> unknown =
-            new HashSet<>(); // commands whose outcome the client does not know; never iterated
+    // results of applied commands; never iterated
+    private final Map<Long, RegisterModel.Output> applied = new HashMap<>();
+    // commands whose outcome the client does not know; never iterated
+    private final Set<Long> unknown = new HashSet<>();
     private long operations;
 
     /** A client may time out and continue while an operation is pending, so each operation is a separate process. */

@@ -273,8 +273,8 @@ public final class ClusterRun {
                 step();
             }
         } catch (Violation found) {
-            foundMeanwhile =
-                    Optional.of(found); // the blocked process may have crashed, and would then swallow the violation
+            // the blocked process may have crashed, and would then swallow the violation
+            foundMeanwhile = Optional.of(found);
         } finally {
             isMeanwhile = false;
         }

@@ -71,7 +71,7 @@ final class CounterHistory {
         observe("command " + command, count, surviving(start) + 1);
     }
 
-    /** The client was told that the command was applied, but not its result. */
+    /** The client learned that the command was applied, but not its result. */
     void onResultDropped(long command) {
         if (command != ANONYMOUS && !countByCommand.containsKey(command)) {
             throw new Violation("R6", "command " + command + " is reported as applied, but was not");

@@ -19,8 +19,8 @@ final class LateSnapshots {
     private final World world;
     private final SimulatedNetwork network;
     private final Draws draws;
-    private final Map<NodeId, NavigableMap<Long, InstallSnapshot>> transfers =
-            new TreeMap<>(); // by follower and offset
+    // by follower and offset
+    private final Map<NodeId, NavigableMap<Long, InstallSnapshot>> transfers = new TreeMap<>();
 
     LateSnapshots(World world, SimulatedNetwork network, Draws draws) {
         this.world = world;

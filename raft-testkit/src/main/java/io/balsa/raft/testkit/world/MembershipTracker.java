@@ -46,8 +46,8 @@ final class MembershipTracker {
     }
 
     private final Map<NodeId, Log> logs = new LinkedHashMap<>();
-    private final SortedMap<Long, List<Membership>> uncommitted =
-            new TreeMap<>(); // every uncommitted membership ever appended
+    // every uncommitted membership ever appended
+    private final SortedMap<Long, List<Membership>> uncommitted = new TreeMap<>();
     private final NavigableMap<Long, Membership> committed = new TreeMap<>();
     private Supplier<List<Membership>> intended = List::of;
     private final Set<String> addresses = new TreeSet<>(); // every address ever appended

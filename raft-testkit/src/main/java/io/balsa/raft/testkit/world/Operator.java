@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Simulates an operator who sends admin requests at the least convenient moments, including requests that must be
+ * Simulates an operator that sends admin requests at the least convenient moments, including requests that must be
  * refused.
  */
 final class Operator {

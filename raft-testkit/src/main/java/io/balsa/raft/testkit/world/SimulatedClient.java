@@ -15,8 +15,8 @@ import java.util.Optional;
 final class SimulatedClient {
 
     private static final long PATIENCE_NANOS = 3_000_000_000L;
-    private static final long FLOOD_STEPS =
-            1_000_000_000L; // keeps the numbers of flood requests apart from those of steps
+    // keeps the numbers of flood requests apart from those of steps
+    private static final long FLOOD_STEPS = 1_000_000_000L;
 
     private record Unanswered(SimulatedServer server, RaftNode node) {
 

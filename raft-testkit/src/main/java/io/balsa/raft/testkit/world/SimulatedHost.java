@@ -48,8 +48,8 @@ final class SimulatedHost implements WorldScheduler.Host {
     private final HostParts.Limits limits;
     private final boolean scrubs;
     private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
-    private final SortedMap<Integer, Long> dataByGroup =
-            new TreeMap<>(); // the store that the application's data belongs to
+    // the store that the application's data belongs to
+    private final SortedMap<Integer, Long> dataByGroup = new TreeMap<>();
     private final SortedMap<Integer, ReplicaDatabase> databases = new TreeMap<>();
     private final Set<Long> deletedStores = new TreeSet<>();
 

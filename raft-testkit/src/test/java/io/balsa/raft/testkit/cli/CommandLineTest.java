@@ -37,7 +37,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("sweeps, shows what has happened, and says all in its last line")
+    @DisplayName("sweeps, prints the counters, and ends with a summary line")
     void sweeps() {
         int exitCode = run("sweep", "--from", "40", "--count", "6", "--threads", "2", "--verbose");
 
@@ -84,7 +84,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("tells the story of a run, with its messages only if they are asked for")
+    @DisplayName("prints the trace of a run, with messages only on request")
     void replays() {
         assertThat(run("replay", "--seed", "7")).isZero();
         assertThat(out.toString())
@@ -108,7 +108,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("replays a scenario from a file, and names the line that it does not understand")
+    @DisplayName("replays a scenario file, and names an invalid line")
     void replaysAFile(@TempDir Path folder) throws IOException {
         Path good = Files.writeString(folder.resolve("good.scenario"), "seed = 1\nchaos = 2\n");
         Path bad = Files.writeString(folder.resolve("bad.scenario"), "seed = 1\nchaos = soon\n");
@@ -130,7 +130,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("says of a failure all that is needed to see it again")
+    @DisplayName("reports everything needed to reproduce a failure")
     void reportsFailures() {
         Failure failure = new Failure(Plan.of(12), 345, 6_000_000_000L, new Violation("S1", "two leaders"));
 
@@ -144,7 +144,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("shows progress on a terminal in one line that changes, else in one each ten seconds")
+    @DisplayName("shows progress in one updating line on a terminal, otherwise every ten seconds")
     void showsProgress() {
         var result = new SweepResult(
                 5, new SweepResult.Volume(9_000_000_000L, 1, 1, 1, 1), new Coverage(), List.of(), 11_000_000_000L, 1);
@@ -162,7 +162,7 @@ class CommandLineTest {
 
     @ParameterizedTest(name = "raft-testkit {0}")
     @ValueSource(strings = {"", "fly", "run", "run --seed x", "sweep --count 0", "replay", "replay nowhere.scenario"})
-    @DisplayName("refuses what it does not understand with exit code 2")
+    @DisplayName("rejects invalid arguments with exit code 2")
     void refusesNonsense(String arguments) {
         assertThat(run(arguments.isEmpty() ? new String[0] : arguments.split(" ", -1)))
                 .isEqualTo(2);
@@ -171,7 +171,7 @@ class CommandLineTest {
 
     @ParameterizedTest(name = "raft-testkit {0} --help")
     @ValueSource(strings = {"sweep", "run", "replay", "shrink"})
-    @DisplayName("explains itself, and what its exit codes mean")
+    @DisplayName("prints help that explains the exit codes")
     void helps(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out.toString()).contains("Exit codes:").contains("an invariant was violated");

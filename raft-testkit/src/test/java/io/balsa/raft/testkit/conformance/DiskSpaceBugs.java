@@ -42,8 +42,8 @@ final class DiskSpaceBugs {
                 @Override
                 public void append(EntryRun run) {
                     if (run.firstIndex() == 1 && run.lastPosition().term() > 1) {
-                        super.append(Values.run(
-                                1, run.term(), "no room yet")); // truncates before it knows that there is space
+                        // truncates before it knows that there is space
+                        super.append(Values.run(1, run.term(), "no room yet"));
                     }
                     super.append(run);
                 }

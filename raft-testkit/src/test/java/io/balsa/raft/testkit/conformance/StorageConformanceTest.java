@@ -68,7 +68,7 @@ class StorageConformanceTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    @DisplayName("finds one mistake for each promise, and names the promise that is broken")
+    @DisplayName("detects a bug for each promise, and names the broken promise")
     void findsTheBug(StorageBug bug) {
         StoragePromise promise = promise(bug.promise());
 
@@ -86,7 +86,7 @@ class StorageConformanceTest {
     }
 
     @Test
-    @DisplayName("knows a mistake for every promise")
+    @DisplayName("has a deliberate bug for every promise")
     void everyPromiseHasABug() {
         List<String> promises =
                 StorageConformance.promises().stream().map(StoragePromise::name).toList();
@@ -117,7 +117,7 @@ class StorageConformanceTest {
     }
 
     @Test
-    @DisplayName("can be run as a whole, and then reports the first promise that is broken, with the others")
+    @DisplayName("can run as a whole, and reports the first broken promise with the others suppressed")
     void runsAsAWhole() {
         StorageConformance.assertKept(MemoryUnderTest.CORRECT);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of docs/storage-spi.md. */
-@DisplayName("The page about storages")
+@DisplayName("The storage SPI page")
 class StorageExampleTest {
 
     private static final Path PAGE = Path.of("..", "docs", "storage-spi.md");
@@ -50,7 +50,7 @@ class StorageExampleTest {
     }
 
     @Test
-    @DisplayName("shows these examples, but for names in words and the way they are folded")
+    @DisplayName("shows these examples, apart from display names and line breaks")
     void showsTheseExamples() throws IOException {
         String compiled = words(Files.readString(THIS));
         List<String> shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)

@@ -37,7 +37,7 @@ class CoverageTest {
     }
 
     @ParameterizedTest(name = "{0} elections in {1} seeds: missed is {2}")
-    @DisplayName("scales a floor with the number of seeds, and demands nothing where that leaves less than five")
+    @DisplayName("scales floors with the number of seeds, and does not enforce those below five")
     @CsvSource({"4999,2000,true", "5000,2000,false", "2,1,true", "3,1,false", "24,10,true", "25,10,false"})
     void scalesFloors(long elections, long seeds, boolean missed) {
         coverage.count(Counter.ELECTIONS_WON, elections);
@@ -58,7 +58,7 @@ class CoverageTest {
     }
 
     @Test
-    @DisplayName("says what was counted, what should have been, and what cannot be seen")
+    @DisplayName("reports the counts, their bounds, and the unreachable marks")
     void says() {
         coverage.count(Counter.ELECTIONS_WON, 7);
         coverage.count(Counter.RESTARTS);
@@ -87,14 +87,13 @@ class CoverageTest {
     }
 
     @Test
-    @DisplayName("counts nothing backwards")
+    @DisplayName("rejects negative counts")
     void refusesNegative() {
         assertThatThrownBy(() -> coverage.count(Counter.RESTARTS, -1)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    @DisplayName(
-            "has a mark for every kind of input, notice, refusal, message, role and session's answer, and for nothing else")
+    @DisplayName("has exactly one mark for each kind of input, notice, refusal, message, role and session answer")
     void marksEveryKind() {
         List<String> kinds = new ArrayList<>();
         for (Class<?> input : Input.class.getPermittedSubclasses()) {

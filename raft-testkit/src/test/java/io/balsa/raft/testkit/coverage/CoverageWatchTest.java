@@ -35,7 +35,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("elections won and lost: a candidacy that ends otherwise than in office is lost")
+    @DisplayName("elections won, and as lost every candidacy that ends without a win")
     void elections() {
         cluster.want(1, CANDIDATE, 1).becomes().unsynced();
         cluster.want(1, CANDIDATE, 2).becomes().unsynced();
@@ -48,7 +48,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("a split vote where a voter had voted for another, and nobody won that term")
+    @DisplayName("a split vote if a voter had voted for another candidate and the term had no winner")
     void splitVotes() {
         for (long term : new long[] {1, 2}) {
             cluster.want(1, CANDIDATE, term).vote(1).becomes().synced();
@@ -64,7 +64,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("a leader that follows in its own term, which only CheckQuorum does")
+    @DisplayName("a leader that steps down in its own term as a CheckQuorum step-down")
     void checkQuorum() {
         cluster.want(1, LEADER, 1).becomes().unsynced();
         cluster.want(1, FOLLOWER, 1).becomes().unsynced();
@@ -75,8 +75,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName(
-            "a change of leaders while proposals are in flight, whether the old one has crashed, stepped down or goes on")
+    @DisplayName("a leader change with proposals in flight, whether the old leader crashed, stepped down or continues")
     void changesInFlight() {
         cluster.want(1, LEADER, 1)
                 .becomes()
@@ -103,7 +102,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("truncations by what they dropped, and none where a log only grows")
+    @DisplayName("truncations by the entries dropped, and none if a log only grows")
     void truncations() {
         cluster.want(1, FOLLOWER, 1).append(entries(1, 12, 1)).unsynced();
         cluster.want(1, FOLLOWER, 1).append(entries(13, 14, 1)).unsynced();
@@ -115,7 +114,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("the entries of earlier terms that one of the leader's own commits")
+    @DisplayName("entries of earlier terms that are committed indirectly")
     void committedIndirectly() {
         cluster.want(1, LEADER, 3)
                 .append(entries(1, 2, 1))
@@ -129,7 +128,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("figure 8 once: an entry that was on the disks of a majority is overwritten on one after the other")
+    @DisplayName("figure 8 once when an entry that was durable on a majority is overwritten on each server in turn")
     void figure8() {
         for (long id : new long[] {1, 2, 3}) {
             cluster.want(id, FOLLOWER, 4)
@@ -144,7 +143,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("no figure 8 where a minority had the entry, or a majority but not at once or not on disk")
+    @DisplayName("no figure 8 unless the entry was durable on a majority at one time")
     void notFigure8() {
         cluster.want(1, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
         cluster.want(2, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
@@ -170,7 +169,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("pre-votes that are refused, by the one reason that there was")
+    @DisplayName("refused pre-votes by their sole reason")
     void preVotes() {
         RaftCore core = cluster.core(1, 3, 5);
         cluster.step(core, new Input.Received(new PreVote(2, N3, N1, new LogPosition(9, 3)))); // an old term
@@ -184,7 +183,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("timers that are found to be over for more than an election timeout")
+    @DisplayName("timers that fire more than an election timeout late")
     void lateTimers() {
         RaftCore core = cluster.core(1, 3, 0);
         long due = core.nextDeadlineNanos();
@@ -197,7 +196,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("pauses of leaders that last longer than others wait for them")
+    @DisplayName("leader pauses longer than the followers' election timeout")
     void pauses() {
         cluster.want(1, LEADER, 1).becomes().unsynced();
         cluster.watch.onPaused(N1, TIMEOUT);
@@ -208,7 +207,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("restarts, and those that have lost what the storage had taken and not synced")
+    @DisplayName("restarts, and those that lost unsynced writes")
     void restarts() {
         EntryRun synced = entries(1, 1, 1);
         EntryRun lost = entries(2, 3, 1);
@@ -227,7 +226,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("crashes between the write of a term and that of the entries that belong to it")
+    @DisplayName("crashes between the write of a term and that of the same batch's entries")
     void betweenWrites() {
         HardState state = new HardState(1, Optional.of(N2));
         cluster.want(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A coverage watch counts, of memberships and transfers,")
+@DisplayName("For memberships and transfers, a coverage watch counts")
 class MembershipCountsTest {
 
     private static final long[] NONE = {};
@@ -60,7 +60,7 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("changes of one vote, promotions and demotions; not that a store is named")
+    @DisplayName("single-voter changes, promotions and demotions, but not the recording of a store id")
     void simple() {
         cluster.want(1, LEADER, 1).becomes().unsynced();
         Membership learner = members(ALL, NONE, new long[] {6});
@@ -103,7 +103,7 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("leaders that removed themselves, and removed servers that go on asking")
+    @DisplayName("leaders that removed themselves, and removed servers that keep campaigning")
     void removed() {
         cluster.want(1, LEADER, 1).becomes().unsynced();
         EntryRun removal = change(1, 1, members(new long[] {2, 3, 4, 5}, NONE, NONE));
@@ -122,7 +122,7 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("truncations that dropped one")
+    @DisplayName("truncations that dropped a membership")
     void truncated() {
         cluster.want(1, FOLLOWER, 1)
                 .append(entries(1, 1, 1))
@@ -138,7 +138,7 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("transfers that ended well, and those that did not in time; no others that were refused")
+    @DisplayName("transfers that succeeded or timed out, but no other refusals")
     void transfers() {
         cluster.want(1, FOLLOWER, 1)
                 .note(new Notice.TransferDone(1, NodeId.of(2)))
@@ -152,7 +152,7 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("nothing of servers that can never be of the cluster")
+    @DisplayName("nothing for servers outside the cluster's range of ids")
     void knowsItsServers() {
         assertThatThrownBy(() -> cluster.want(8, FOLLOWER, 1).unsynced()).isInstanceOf(RuntimeException.class);
     }

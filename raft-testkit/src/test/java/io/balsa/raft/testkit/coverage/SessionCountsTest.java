@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Of entries of sessions")
+@DisplayName("Among session entries,")
 class SessionCountsTest {
 
     private final Coverage coverage = new Coverage();
@@ -35,7 +35,7 @@ class SessionCountsTest {
     }
 
     @Test
-    @DisplayName("only those count as suppressed that were carried out before")
+    @DisplayName("only those executed before count as suppressed duplicates")
     void onlyRepetitions() {
         applies(1, new SessionAnswer.Opened(1));
         applies(2, new SessionAnswer.Executed(2, 1, false, new byte[1]));
@@ -47,7 +47,7 @@ class SessionCountsTest {
     }
 
     @Test
-    @DisplayName("every kind of answer, and every reason of a refusal, has its mark")
+    @DisplayName("every kind of answer and every refusal has its mark")
     void marks() {
         applies(1, new SessionAnswer.Opened(1));
         applies(2, new SessionAnswer.KeptAlive());

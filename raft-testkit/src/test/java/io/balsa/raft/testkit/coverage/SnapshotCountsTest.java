@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A coverage watch counts, of snapshots,")
+@DisplayName("For snapshots, a coverage watch counts")
 class SnapshotCountsTest {
 
     private static final NodeId N1 = NodeId.of(1);
@@ -67,7 +67,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("those that were sent to their end, each once")
+    @DisplayName("each complete transfer once")
     void sent() {
         SnapshotInfo snapshot = snapshot(5, 1);
         cluster.watch.onSent(chunk(1, N1, snapshot, 0, 0));
@@ -81,7 +81,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("those with which another leader went on, or the same after the follower had crashed")
+    @DisplayName("transfers resumed by another leader, or after the follower crashed")
     void resumed() {
         SnapshotInfo snapshot = snapshot(5, 1);
         cluster.watch.onSent(chunk(1, N1, snapshot, 0, 5));
@@ -97,7 +97,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("pieces that came too late to be of use")
+    @DisplayName("chunks that arrived too late")
     void stale() {
         RaftCore core = cluster.core(3, 2, 0);
         cluster.watch.onStep(N3, core, new Input.Received(chunk(2, N1, snapshot(5, 1), 0, 5)));
@@ -137,7 +137,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("what the log was like that they were to stand for: longer, or other than what is committed")
+    @DisplayName("whether the replaced log was longer or conflicted with the committed log")
     void onWhatLog() {
         committed(9);
         cluster.watch.onStep(N3, cluster.core(3, 1, 3), new Input.SnapshotReceived(snapshot(5, 1)));
@@ -155,7 +155,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("crashes between a durable snapshot and the cut of the log that is due")
+    @DisplayName("crashes between a durable snapshot and the pending log truncation")
     void beforeTheCut() {
         long kept = RaftConfig.defaults().snapshots().trailingEntries();
         committed(kept + 9);
@@ -176,7 +176,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("no lost suffix, where a restart begins after one")
+    @DisplayName("no lost suffix when a restart begins after a snapshot")
     void restarts() {
         committed(9);
         cluster.startsAfter(3, snapshot(5, 1), new HardState(1, Optional.empty()), entries(6, 9, 1));
@@ -186,7 +186,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("refusals, and reads by a lease")
+    @DisplayName("refusals and lease reads")
     void told() {
         cluster.watch.onSnapshotRefused(ChangeRefusal.SNAPSHOT_IN_PROGRESS);
         cluster.watch.onLeaseRead();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A guess at the order")
+@DisplayName("An order hint")
 class GuessTest {
 
     private static final int WRITES = 16;
@@ -40,7 +40,7 @@ class GuessTest {
     }
 
     @Test
-    @DisplayName("finds at once what else takes very long")
+    @DisplayName("avoids a long search")
     void saves() {
         assertThat(check(false)).isInstanceOf(Verdict.Inconclusive.class);
         assertThat(check(true))
@@ -50,14 +50,14 @@ class GuessTest {
     }
 
     @Test
-    @DisplayName("is not looked at by a search alone")
+    @DisplayName("is ignored by a plain search")
     void isLeftOut() {
         assertThat(LinearizabilityChecker.search(history(true), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.Inconclusive.class);
     }
 
     @Test
-    @DisplayName("may give a place to what nobody was answered, and leave the rest of that out")
+    @DisplayName("may place some unknown operations and omit the others")
     void unknownOutcomes() {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long lost = history.invoke("a", new RegisterModel.Put("k", "1"), 0);
@@ -73,7 +73,7 @@ class GuessTest {
     }
 
     @Test
-    @DisplayName("that goes against real time proves nothing")
+    @DisplayName("that contradicts real time proves nothing")
     void againstTime() {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long get = history.invoke("a", new RegisterModel.Get("k"), 0);
@@ -88,7 +88,7 @@ class GuessTest {
     }
 
     @Test
-    @DisplayName("that is wrong changes no verdict: neither of what is linearizable nor of what is not")
+    @DisplayName("that is wrong never changes the verdict")
     void isHarmless() {
         assertThat(LinearizabilityChecker.check(guessedWrongly("1"), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.Linearizable.class);

@@ -13,7 +13,7 @@ class HistoryTest {
     private final History<String, String> history = new History<>();
 
     @Test
-    @DisplayName("holds the operations in the order of their invocations, with their answers")
+    @DisplayName("holds the operations and their responses in invocation order")
     void holdsOperations() {
         long first = history.invoke("a", "ask", 10);
         long second = history.invoke("b", "ask", 10);
@@ -27,7 +27,7 @@ class HistoryTest {
     }
 
     @Test
-    @DisplayName("lets an operation that is unknown or pending return never")
+    @DisplayName("gives an unknown or pending operation no return time")
     void unknownReturnsNever() {
         history.unknown(history.invoke("a", "ask", 10));
         history.invoke("a", "ask again", 11);
@@ -50,7 +50,7 @@ class HistoryTest {
     }
 
     @Test
-    @DisplayName("lets a client do one thing after the other only")
+    @DisplayName("allows each client only one pending operation")
     void oneAtATime() {
         history.invoke("a", "ask", 10);
 
@@ -60,7 +60,7 @@ class HistoryTest {
     }
 
     @Test
-    @DisplayName("lets an operation end once, and none that never began")
+    @DisplayName("lets an operation end only once, and only after it began")
     void endsOnce() {
         long completed = history.invoke("a", "ask", 10);
         history.complete(completed, "yes", 11);
@@ -78,7 +78,7 @@ class HistoryTest {
     }
 
     @Test
-    @DisplayName("does not let time go back")
+    @DisplayName("rejects decreasing timestamps")
     void timeGoesOn() {
         long id = history.invoke("a", "ask", 10);
 
@@ -89,7 +89,7 @@ class HistoryTest {
     }
 
     @Test
-    @DisplayName("goes on after a call that was refused as if it had not been made")
+    @DisplayName("is unchanged by a rejected call")
     void refusalsLeaveNoTrace() {
         long id = history.invoke("a", "ask", 10);
         assertThatThrownBy(() -> history.complete(id, "yes", 9)).isInstanceOf(IllegalArgumentException.class);

@@ -179,7 +179,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    @DisplayName("explains what does not fit: the partition, how far an order goes, and what cannot follow")
+    @DisplayName("explains a violation: the partition, the longest valid prefix, and the operations that cannot follow")
     void explains() {
         var history = Histories.draw("""
                 |-put 1 @y-| |-get 1 @y-|   |-get 2 @x-|
@@ -198,7 +198,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    @DisplayName("admits that it does not know, if it may not take enough steps")
+    @DisplayName("is inconclusive if it reaches the step limit")
     void givesUp() {
         var history = Histories.draw("|-put 1-| |-put 2-| |-get 1-|");
 
@@ -209,7 +209,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    @DisplayName("finds what is wrong with one register even if it has given up another")
+    @DisplayName("finds a violation in one register even after giving up on another")
     void findsWhatIsWrongElsewhere() {
         var history = Histories.draw("|-put 1 @a-| |-put 2 @a-| |-put 3 @a-| |-get 1 @b-|");
 
@@ -219,7 +219,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    @DisplayName("wants to be allowed a step")
+    @DisplayName("requires a positive step limit")
     void needsALimit() {
         assertThatThrownBy(() -> LinearizabilityChecker.check(Histories.draw(""), new RegisterModel(), 0))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -246,7 +246,7 @@ class LinearizabilityCheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(ints = {0, 1, 20, 39, 40})
-    @DisplayName("knows that of unknown operations that are alike any so many can have taken effect")
+    @DisplayName("lets any number of equal unknown operations take effect")
     void countsWhatIsAlike(int sum) {
         assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.Linearizable.class);
@@ -254,7 +254,7 @@ class LinearizabilityCheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(ints = {-1, 41})
-    @DisplayName("knows that no more of them can have than there are")
+    @DisplayName("lets no more of them take effect than there are")
     void countsNoFurther(int sum) {
         assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.NotLinearizable.class);

@@ -32,7 +32,7 @@ class RandomHistoriesTest {
     private static final RegisterModel MODEL = new RegisterModel();
 
     @Test
-    @DisplayName("says what a trial of all orders says")
+    @DisplayName("agrees with a brute-force search")
     void agreesWithBruteForce() {
         int[] linearizable = new int[1];
         eachSmallHistory(1, (seed, operations) -> {
@@ -49,7 +49,7 @@ class RandomHistoriesTest {
     }
 
     @Test
-    @DisplayName("says the same of each register apart and of all of them together")
+    @DisplayName("gives the same verdict with and without partitioning")
     void agreesWithoutPartitions() {
         eachSmallHistory(3, (seed, operations) -> {
             Verdict apart = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
@@ -60,7 +60,7 @@ class RandomHistoriesTest {
     }
 
     @Test
-    @DisplayName("finds an order that keeps to real time and explains every answer, or a prefix of one")
+    @DisplayName("finds a valid linearization, or a prefix of one")
     void findsOrders() {
         eachSmallHistory(1, (seed, operations) -> {
             Search<?, Input, Output> search = new Search<>(MODEL, "k0", operations, LIMIT);
@@ -85,7 +85,7 @@ class RandomHistoriesTest {
         "3, 1, 0, 0", "6, 1, 0, 0", "10, 1, 0, 0", "10, 1, 5, 0", "10, 4, 0, 0",
         "3, 1, 0, 0.01", "6, 1, 0, 0.01", "10, 1, 0, 0.01", "10, 4, 0, 0.05", "6, 1, 5, 0.01"
     })
-    @DisplayName("accepts large ones of registers that are linearizable, in few steps, whatever the seed")
+    @DisplayName("accepts large linearizable ones in few steps, for any seed")
     void acceptsLargeOnes(int clients, int keys, int values, double lost) {
         Shape shape = new Shape(clients, keys, values, lost);
         for (long seed = FIRST; seed < FIRST + LARGE_ONES; seed++) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   # bug: what is wrong
- *   # reference: who has shipped it
+ *   # reference: the system that shipped it
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation in which it shows

@@ -20,7 +20,7 @@ class MutantTable {
     private static final String OPEN = "open";
 
     @Test
-    @DisplayName("are killed, all of them, within their budget of seeds")
+    @DisplayName("are all killed within their seed budget")
     void all() throws IOException, InterruptedException {
         List<Mutant> mutants = Mutant.allIn(MutantFarm.PATCHES);
         Killers recorded = Killers.read(MutantFarm.KILLERS);

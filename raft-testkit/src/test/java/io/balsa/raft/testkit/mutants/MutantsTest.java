@@ -26,7 +26,7 @@ class MutantsTest {
 
     @Tag("long")
     @Test
-    @DisplayName("notices one planted bug for each invariant that one breaks")
+    @DisplayName("kills one mutant for each invariant that a mutant breaks")
     void killsOneForEachInvariant() throws IOException, InterruptedException {
         Map<String, Mutant> first = new TreeMap<>();
         for (Mutant mutant : Mutant.allIn(MutantFarm.PATCHES)) {
@@ -38,7 +38,7 @@ class MutantsTest {
 
     @Tag("soak")
     @Test
-    @DisplayName("notices every planted bug")
+    @DisplayName("kills every mutant")
     void killsAll() throws IOException, InterruptedException {
         assertThat(survivors(Mutant.allIn(MutantFarm.PATCHES))).isEmpty();
     }
@@ -55,7 +55,7 @@ class MutantsTest {
     }
 
     @Test
-    @DisplayName("could still have each planted bug: the lines that it changes are there")
+    @DisplayName("can still apply every mutant's patch")
     void canBePlanted() throws IOException {
         Sources sources = new Sources(MutantFarm.ROOT);
 
@@ -84,7 +84,7 @@ class MutantsTest {
 
     @Tag("long")
     @Test
-    @DisplayName("goes on with the next seeds when the recorded one no longer kills")
+    @DisplayName("continues with the next seeds when the recorded one no longer kills")
     void continuesFromStaleSeed() throws IOException, InterruptedException {
         List<Mutant> ofLeases = Mutant.allIn(MutantFarm.PATCHES).stream()
                 .filter(mutant -> mutant.isMeantBy("45e"))
@@ -104,7 +104,7 @@ class MutantsTest {
 
     @Tag("long")
     @Test
-    @DisplayName("finds nothing where nothing was planted")
+    @DisplayName("finds nothing in unmodified code")
     void sparesTheHealthy() throws IOException, InterruptedException {
         Path classes = MutantFarm.noClasses();
 
@@ -116,7 +116,7 @@ class MutantsTest {
     }
 
     @Test
-    @DisplayName("knows a seed that shows each planted bug")
+    @DisplayName("has a recorded seed for every mutant")
     void knowsWhatShowsThem() throws IOException {
         Killers killers = Killers.read(MutantFarm.KILLERS);
 
@@ -129,7 +129,7 @@ class MutantsTest {
     }
 
     @Test
-    @DisplayName("has a line about each planted bug in its list of killers, and about no other")
+    @DisplayName("lists exactly the existing mutants in killers.csv")
     void listsEveryMutant() throws IOException {
         List<String> planted =
                 Mutant.allIn(MutantFarm.PATCHES).stream().map(Mutant::name).toList();

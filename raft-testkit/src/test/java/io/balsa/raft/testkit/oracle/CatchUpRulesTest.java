@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Server 1 leads term 2 with nine entries of term 1. Server 2 is a learner, and the tenth entry promotes it. */
-@DisplayName("The oracle objects, of a leader that gives a vote to a learner, to")
+@DisplayName("When a leader promotes a learner, the oracle")
 class CatchUpRulesTest {
 
     private static final Membership LEARNS = members(new long[] {1}, new long[0], new long[] {2});
@@ -90,7 +90,7 @@ class CatchUpRulesTest {
     }
 
     @Test
-    @DisplayName("nothing, where that has all that was there before the leader's term")
+    @DisplayName("accepts a learner that has all entries from before the leader's term")
     void hasAll() {
         learnerHas(9);
 
@@ -98,7 +98,7 @@ class CatchUpRulesTest {
     }
 
     @Test
-    @DisplayName("L6: one that has less")
+    @DisplayName("L6: rejects a learner that has fewer")
     void hasLess() {
         learnerHas(8);
 
@@ -106,7 +106,7 @@ class CatchUpRulesTest {
     }
 
     @Test
-    @DisplayName("nothing, where that had all, and the leader cannot know yet that its disk lost some")
+    @DisplayName("accepts a learner whose loss of entries the leader cannot know yet")
     void hasUnreportedLoss() {
         learnerHas(9);
         acknowledges(9);
@@ -116,7 +116,7 @@ class CatchUpRulesTest {
     }
 
     @Test
-    @DisplayName("L6: one that has told what it lost, also when it has some of that again")
+    @DisplayName("L6: rejects a learner that reported a loss, even after a partial repair")
     void hasReportedItsLoss() {
         learnerHas(9);
         acknowledges(9);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of durability, to")
+@DisplayName("The oracle's durability checks")
 class DurabilityOracleTest {
 
     private final Stage stage = Stage.of(3, 0);
@@ -41,19 +41,19 @@ class DurabilityOracleTest {
     class Terms {
 
         @Test
-        @DisplayName("a term that goes back")
+        @DisplayName("reject a term that goes back")
         void termGoesBack() {
             assertViolates("D1", () -> stage.step(N2).term(1).unsynced());
         }
 
         @Test
-        @DisplayName("a term that is to be written and is below the one before")
+        @DisplayName("reject a write of a term lower than the previous one")
         void termIsWrittenBack() {
             assertViolates("D1", () -> stage.step(N2).votes(1, N3).term(2).unsynced());
         }
 
         @Test
-        @DisplayName("a commit index that goes back")
+        @DisplayName("reject a commit index that goes back")
         void commitGoesBack() {
             stage.replicate(noOp(1, 2), N2);
             stage.step(N1).commits(1).unsynced();
@@ -62,7 +62,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("a term that is forgotten by a restart")
+        @DisplayName("reject a term that is forgotten by a restart")
         void termIsForgotten() {
             assertViolates("D1", () -> stage.restarts(N2, HardState.INITIAL));
         }
@@ -73,13 +73,13 @@ class DurabilityOracleTest {
     class Votes {
 
         @Test
-        @DisplayName("a second vote in a term")
+        @DisplayName("reject a second vote in a term")
         void votesTwice() {
             assertViolates("D2", () -> stage.step(N2).votes(2, N3).unsynced());
         }
 
         @Test
-        @DisplayName("a vote that is forgotten by a restart")
+        @DisplayName("reject a vote that is forgotten by a restart")
         void forgetsItsVote() {
             assertViolates("D2", () -> stage.restarts(N2, new HardState(2, Optional.empty())));
         }
@@ -92,7 +92,7 @@ class DurabilityOracleTest {
         private static final LogPosition END = new LogPosition(1, 2);
 
         @Test
-        @DisplayName("a granted vote that is not on the disk")
+        @DisplayName("reject a granted vote that is not on the disk")
         void vote() {
             stage.step(N3).votes(2, N1).unsynced();
 
@@ -100,13 +100,13 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("a granted vote, where the disk has one for another")
+        @DisplayName("reject a granted vote when the disk holds a vote for another candidate")
         void otherVote() {
             assertViolates("D3", () -> stage.oracle.onSent(new RequestVoteReply(2, N2, N3, true)));
         }
 
         @Test
-        @DisplayName("a request for votes before the own vote is on the disk")
+        @DisplayName("reject a vote request before the candidate's own vote is on disk")
         void request() {
             stage.step(N3).votes(3, N3).unsynced();
 
@@ -114,7 +114,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("any answer that is to be counted on, in a term that is not on the disk")
+        @DisplayName("reject any binding reply in a term that is not on disk")
         void term() {
             stage.step(N3).votes(2, N1).unsynced();
 
@@ -124,7 +124,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("an acknowledgement of entries that are not on the disk")
+        @DisplayName("reject an acknowledgement of entries that are not on the disk")
         void entriesAreMissing() {
             stage.step(N2).appends(noOp(1, 2)).unsynced();
 
@@ -132,7 +132,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("an acknowledgement of other entries than the leader's")
+        @DisplayName("reject an acknowledgement of entries that differ from the leader's")
         void entriesAreOthers() {
             stage.step(N2).appends(entry(1, 1, "old")).synced();
 
@@ -140,7 +140,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("a core that counts on its disk before the disk has it")
+        @DisplayName("reject a core that considers entries durable too early")
         void ownDisk() {
             stage.step(N1).appends(entry(2, 2, "x")).unsynced();
 
@@ -148,7 +148,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("a core that takes entries that were replaced for those that are on the disk")
+        @DisplayName("reject a core that mistakes replaced entries on disk for its current ones")
         void replacedOnDisk() {
             stage.step(N2).appends(entry(1, 1, "old")).synced();
             stage.step(N2).appends(noOp(1, 2)).unsynced();
@@ -157,7 +157,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("nothing that is said when it is on the disk, nor what promises nothing")
+        @DisplayName("accept messages whose state is on disk, and messages that need no durable state")
         void allowed() {
             stage.replicate(noOp(1, 2), N2);
             stage.step(N3).votes(7, N3).unsynced();
@@ -179,7 +179,7 @@ class DurabilityOracleTest {
     class Acknowledged {
 
         @Test
-        @DisplayName("acknowledged entries that are lost by a restart")
+        @DisplayName("reject acknowledged entries that are lost by a restart")
         void areLost() {
             stage.replicate(noOp(1, 2), N2);
             stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
@@ -188,7 +188,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("no such entries that a later leader has replaced")
+        @DisplayName("accept the loss of acknowledged entries that a later leader replaced")
         void areReplaced() {
             stage.replicate(noOp(1, 2), N2);
             stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
@@ -207,7 +207,7 @@ class DurabilityOracleTest {
     class Order {
 
         @Test
-        @DisplayName("committed entries that are replaced")
+        @DisplayName("reject committed entries that are replaced")
         void replacesCommitted() {
             stage.replicate(noOp(1, 2), N2);
             stage.step(N1).commits(1).unsynced();
@@ -218,13 +218,13 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("a gap in a log")
+        @DisplayName("reject a gap in a log")
         void gap() {
             assertViolates("D6", () -> stage.step(N2).appends(entry(2, 2, "x")).unsynced());
         }
 
         @Test
-        @DisplayName("an entry of a lower term than the one before it")
+        @DisplayName("reject an entry of a lower term than the one before it")
         void termsGoBack() {
             stage.step(N2).appends(noOp(1, 2)).unsynced();
 
@@ -232,19 +232,19 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("an entry of a term that the server has not seen")
+        @DisplayName("reject an entry of a term that the server has not seen")
         void termToCome() {
             assertViolates("D6", () -> stage.step(N2).appends(noOp(1, 3)).unsynced());
         }
 
         @Test
-        @DisplayName("a commit index past the end of the log")
+        @DisplayName("reject a commit index past the end of the log")
         void commitsPastTheEnd() {
             assertViolates("D6", () -> stage.step(N2).commits(1).unsynced());
         }
 
         @Test
-        @DisplayName("a log that ends elsewhere than what was written")
+        @DisplayName("reject a log whose end differs from what was written")
         void endsElsewhere() {
             assertViolates("D6", () -> stage.step(N2).endsAt(1).unsynced());
         }
@@ -261,7 +261,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("nothing that was synced, or that and the beginning of what was written after it")
+        @DisplayName("accept the synced state, optionally followed by a prefix of the later writes")
         void allowed() {
             assertThatCode(() -> {
                         stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 3, 2), entries(4, 5, 2));
@@ -271,13 +271,13 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("synced entries that are gone, though nobody was told of them")
+        @DisplayName("reject the loss of synced entries, even unacknowledged ones")
         void syncedIsGone() {
             assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entry(2, 2, "c2")));
         }
 
         @Test
-        @DisplayName("entries that were found once and are gone at the next start")
+        @DisplayName("reject entries that were recovered once and are missing at the next start")
         void foundIsGone() {
             stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 5, 2));
 
@@ -285,19 +285,19 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("part of what is written at once")
+        @DisplayName("reject part of an atomic write")
         void half() {
             assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 4, 2)));
         }
 
         @Test
-        @DisplayName("entries that were never written")
+        @DisplayName("reject entries that were never written")
         void neverWritten() {
             assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 7, 2)));
         }
 
         @Test
-        @DisplayName("a term that was never written")
+        @DisplayName("reject a term that was never written")
         void stateNeverWritten() {
             assertViolates("D7", () -> stage.restarts(N1, state(5, N1), noOp(1, 2), entries(2, 3, 2)));
         }

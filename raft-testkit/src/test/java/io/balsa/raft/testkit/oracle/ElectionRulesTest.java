@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of a real core's elections and leases, to")
+@DisplayName("The oracle's election and lease checks on a real core")
 class ElectionRulesTest {
 
     private static final RaftConfig PLAIN = RaftConfig.defaults();
@@ -44,14 +44,14 @@ class ElectionRulesTest {
     }
 
     @Nested
-    @DisplayName("who is asked to lead:")
+    @DisplayName("for the target of a transfer")
     class TakingOver {
 
         private final RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT);
         private final TimeoutNow request = new TimeoutNow(1, OTHER, SELF);
 
         @Test
-        @DisplayName("nothing, where it begins at once")
+        @DisplayName("accept a target that campaigns at once")
         void begins() {
             followsOther(server);
             server.oracle.onStep(SELF, server.core, new Input.Received(request));
@@ -62,7 +62,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("L2: one that does not")
+        @DisplayName("reject a target that does not campaign (L2)")
         void waits() {
             followsOther(server);
             server.ignores(request);
@@ -71,7 +71,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("nothing, where somebody asks who does not lead, or did in an earlier term")
+        @DisplayName("accept ignoring a request from a non-leader or from an earlier term")
         void allowsRefusal() {
             followsOther(server);
             server.hears(new TimeoutNow(1, THIRD, SELF));
@@ -81,12 +81,11 @@ class ElectionRulesTest {
     }
 
     @Nested
-    @DisplayName("who is bound by a lease:")
+    @DisplayName("for a server bound by a lease")
     class Bound {
 
         @Test
-        @DisplayName(
-                "L4 and R3: a vote shortly after the start, when a leader may still read on the strength of earlier answers")
+        @DisplayName("reject a vote soon after startup, while a lease may rest on its earlier replies (L4 and R3)")
         void votes() {
             RealServer later = new RealServer(LEASES, CoreOptions.DEFAULT);
             assertViolates("L4", () -> {
@@ -102,7 +101,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("nothing, where it refuses, and votes when the time is over")
+        @DisplayName("accept a server that refuses, and votes once the lease has expired")
         void refuses() {
             RealServer server = new RealServer(LEASES, RealServer.options(LEASE, NEVER));
             server.hears(REQUEST);
@@ -115,7 +114,7 @@ class ElectionRulesTest {
     }
 
     @Nested
-    @DisplayName("who is told that a process is gone:")
+    @DisplayName("for a report that a process is gone")
     class Gone {
 
         private final PreVote question = new PreVote(1, THIRD, SELF, LogPosition.ZERO);
@@ -128,7 +127,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("nothing, where it consents to an election because its leader is gone")
+        @DisplayName("accept consent to an election because the leader is gone")
         void ofTheLeader() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
@@ -138,7 +137,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("L4: one that consents because another server is gone")
+        @DisplayName("reject consent because another server is gone (L4)")
         void ofAnother() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(THIRD));
@@ -148,7 +147,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("L4: one that consents though the leader was heard again")
+        @DisplayName("reject consent after renewed contact with the leader (L4)")
         void heardAgain() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
@@ -159,7 +158,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("L4: one that consents though it is bound by the leader's lease")
+        @DisplayName("reject consent while bound by the leader's lease (L4)")
         void bound() {
             RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));
@@ -169,11 +168,11 @@ class ElectionRulesTest {
     }
 
     @Nested
-    @DisplayName("election timers:")
+    @DisplayName("for election timers")
     class Timers {
 
         @Test
-        @DisplayName("nothing, where those with a lower priority wait longer")
+        @DisplayName("accept longer waits of servers with a lower priority")
         void priorities() {
             RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
             followsOther(server);
@@ -185,7 +184,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("nothing, where a vote is asked for once more and refused, and priorities have gone since")
+        @DisplayName("accept a refusal of a repeated vote request after priorities were removed")
         void refusesWhatItGranted() {
             RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
             RequestVote request = new RequestVote(1, OTHER, SELF, LogPosition.ZERO);
@@ -211,7 +210,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("nothing, where one waits on whose disk stands still")
+        @DisplayName("accept a server that keeps waiting while its disk is stalled")
         void stalledDisk() {
             RealServer server = withStalledDisk(Duration.ofSeconds(1));
             for (int i = 0; i < 5; i++) {
@@ -222,7 +221,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("L1: one that waits on without such a reason")
+        @DisplayName("reject a server that keeps waiting without a reason (L1)")
         void waitsOn() {
             RealServer server = withStalledDisk(Duration.ofSeconds(60));
 
@@ -235,7 +234,7 @@ class ElectionRulesTest {
     }
 
     @Nested
-    @DisplayName("leases:")
+    @DisplayName("for leases")
     class Leases {
 
         private void isAskedToRead(RealServer server) {
@@ -246,13 +245,13 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("nothing, where one lasts from when the round was sent that a quorum has answered")
+        @DisplayName("accept a lease that runs from the sending of the round that a quorum acknowledged")
         void allowed() {
             isAskedToRead(new RealServer(LEASES, RealServer.options(LEASE, NEVER)));
         }
 
         @Test
-        @DisplayName("R3: one that lasts longer than that")
+        @DisplayName("reject a longer lease (R3)")
         void tooLong() {
             RealServer server = new RealServer(LEASES, RealServer.options(TIMEOUT, NEVER));
 
@@ -260,7 +259,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("R3: one where there are none")
+        @DisplayName("reject a lease when leases are disabled (R3)")
         void noLeases() {
             RealServer server = new RealServer(PLAIN, RealServer.options(LEASE, NEVER));
 

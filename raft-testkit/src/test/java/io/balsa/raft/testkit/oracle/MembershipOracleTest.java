@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of memberships, to")
+@DisplayName("The oracle's membership checks")
 class MembershipOracleTest {
 
     private static final Membership FOUR = voters(1, 2, 3, 4);
@@ -61,7 +61,7 @@ class MembershipOracleTest {
     }
 
     @Test
-    @DisplayName("nothing that is right: one vote more, a joint phase, the leader's own removal, and the next leader")
+    @DisplayName("accept an added voter, a joint phase, the leader's own removal, and the next leader")
     void allowsWhatIsRight() {
         bring(N3, N4, N5);
         leaderAppends(change(2, 1, FOUR), N2, N3);
@@ -85,7 +85,7 @@ class MembershipOracleTest {
     class Latest {
 
         @Test
-        @DisplayName("one in effect that is not the latest in the log, because that is not committed yet")
+        @DisplayName("reject using an older membership because the latest is not committed yet")
         void tooLate() {
             assertViolates(
                     "M1",
@@ -96,7 +96,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("one that stays in effect when its entry is dropped")
+        @DisplayName("reject a membership that stays in effect after its entry is truncated")
         void notRolledBack() {
             stage.step(N2).appends(change(2, 1, FOUR)).synced();
 
@@ -110,7 +110,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("nothing, where the one before comes back; also after a restart")
+        @DisplayName("accept a rollback to the previous membership, also after a restart")
         void allowsRollBack() {
             stage.step(N2).appends(change(2, 1, FOUR)).synced();
             stage.restarts(N2, state(1, N1), noOp(1, 1), change(2, 1, FOUR));
@@ -124,7 +124,7 @@ class MembershipOracleTest {
     class OneAtATime {
 
         @Test
-        @DisplayName("a leader that changes it before it has committed anything in its term")
+        @DisplayName("reject a change before the leader has committed an entry of its term")
         void beforeOwnCommit() {
             stage.step(N2).commits(1).unsynced();
             stage.elect(N2, 2, N2, N3);
@@ -134,7 +134,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("a leader that changes it again before the last change is committed")
+        @DisplayName("reject a change before the previous one is committed")
         void twoAtOnce() {
             leaderAppends(change(2, 1, FOUR));
 
@@ -151,13 +151,13 @@ class MembershipOracleTest {
     class Overlap {
 
         @Test
-        @DisplayName("two that follow one another and may decide differently")
+        @DisplayName("reject consecutive memberships whose quorums need not intersect")
         void twoVotes() {
             assertViolates("M3", () -> leaderAppends(change(2, 1, voters(1, 4, 5))));
         }
 
         @Test
-        @DisplayName("a voter that is known by another store at once: it is another voter")
+        @DisplayName("reject a voter whose store id changes in one step, which makes it a different voter")
         void anotherStore() {
             Membership known = Stage.withStore(stage.initialMembership, N2, 22);
             stage.step(N3).term(1).appends(noOp(1, 1), change(2, 1, known)).unsynced();
@@ -170,7 +170,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("exactly those whose majorities need not meet")
+        @DisplayName("reject exactly the changes whose majorities need not intersect")
         void counts() {
             for (int a = 1; a < 32; a++) {
                 for (int b = 1; b < 32; b++) {
@@ -202,8 +202,7 @@ class MembershipOracleTest {
     class Joint {
 
         @Test
-        @DisplayName(
-                "a joint phase that does not begin with the voters there are, or ends with others than it began for")
+        @DisplayName("reject a joint phase that does not begin with the current voters or end with its target voters")
         void wrongHalves() {
             Membership wrong = members(new long[] {3, 4, 5}, new long[] {1, 2}, new long[0]);
 
@@ -216,7 +215,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("a joint phase that another one follows")
+        @DisplayName("reject two consecutive joint phases")
         void twice() {
             stage.step(N2).appends(change(2, 1, JOINT)).unsynced();
 
@@ -225,7 +224,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("a joint phase that ends before it is committed")
+        @DisplayName("reject a joint phase that ends before it is committed")
         void tooEarly() {
             leaderAppends(change(2, 1, JOINT));
 
@@ -233,7 +232,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("a commitment by the majority of one half, be it the old or the new one")
+        @DisplayName("reject a commit by a majority of only the old or only the new voters")
         void commitsByOneHalf() {
             leaderAppends(change(2, 1, JOINT), N2);
             assertViolates("M4", () -> stage.step(N1).commits(2).unsynced());
@@ -250,7 +249,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("an election by the majority of one half")
+        @DisplayName("reject an election by the majority of one half")
         void electsByOneHalf() {
             bring(N3);
             stage.step(N3).appends(change(2, 1, JOINT)).synced();
@@ -271,8 +270,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName(
-                "nothing, where a server asks for an election that is a voter in either of its last two memberships")
+        @DisplayName("accept a campaign by a voter of either of its last two memberships")
         void allowsOutgoing() {
             removed();
             stage.restarts(N1, state(1, N1), noOp(1, 1), change(2, 1, voters(2, 3)));
@@ -284,7 +282,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("M6: a leader that counts itself, though it is not part of the membership")
+        @DisplayName("reject a leader that counts itself although it is not a member (M6)")
         void countsItself() {
             leaderAppends(change(2, 1, voters(2, 3)), N2);
 
@@ -292,7 +290,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("M6: a leader that goes on when it is committed that it is not part of the membership")
+        @DisplayName("reject a leader that continues after its removal is committed (M6)")
         void goesOn() {
             removed();
 
@@ -300,7 +298,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("M6: a removed server that asks for elections, when it knows that this is committed")
+        @DisplayName("reject a server that campaigns although it knows that its removal is committed (M6)")
         void campaigns() {
             removed();
             stage.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
@@ -310,7 +308,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("M5: a voter that was demoted and asks for elections")
+        @DisplayName("reject a demoted voter that campaigns (M5)")
         void demoted() {
             bring(N3);
             Membership without3 = members(new long[] {1, 2}, new long[0], new long[] {3});
@@ -322,7 +320,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("L1: who is told that it was removed, though no such membership is committed")
+        @DisplayName("reject a removal notice without a committed removal (L1)")
         void falseRemovalNotice() {
             removed();
             stage.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
@@ -334,11 +332,11 @@ class MembershipOracleTest {
     }
 
     @Nested
-    @DisplayName("the membership at the moment:")
+    @DisplayName("for the membership that a commit uses")
     class AtTheMoment {
 
         @Test
-        @DisplayName("nothing, where a leader commits by the one it has, and appends the next in the same breath")
+        @DisplayName("accept a commit under the current membership in the Ready that appends the next")
         void allowsCommitBeforeChange() {
             stage.step(N1).appends(entry(2, 1, "x")).synced();
             stage.step(N2).appends(entry(2, 1, "x")).synced();
@@ -349,7 +347,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("S7: a commitment by too few for the one before and for the next")
+        @DisplayName("reject a commit without a quorum of either the previous or the next membership (S7)")
         void tooFewForBoth() {
             stage.step(N1).appends(entry(2, 1, "x")).synced();
 
@@ -359,7 +357,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("S7: later commitments by a quorum of the one before")
+        @DisplayName("reject later commits by a quorum of the previous membership (S7)")
         void byTheOneBefore() {
             leaderAppends(change(2, 1, FOUR), N2);
 

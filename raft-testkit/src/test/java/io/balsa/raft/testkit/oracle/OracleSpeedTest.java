@@ -51,7 +51,7 @@ class OracleSpeedTest {
     private long calls;
 
     @Test
-    @DisplayName("takes as long for a call when the logs are long as when they are short")
+    @DisplayName("takes constant time per call, however long the logs are")
     void isFast() {
         begin();
         long[] best = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of reads, learners, bounds and lives, to")
+@DisplayName("The oracle's checks of reads, learners, limits and incarnations")
 class OtherInvariantsTest {
 
     @Nested
@@ -47,7 +47,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("no read at what was committed when it was asked, by a leader or by a follower")
+        @DisplayName("accept a leader or follower read at the commit index of its request")
         void allowed() {
             committed(3);
             stage.oracle.onStep(N1, new Input.ReadRequested(1));
@@ -62,7 +62,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("a read index below what was committed when the read was asked")
+        @DisplayName("reject a read index below the commit index at the time of the request")
         void tooEarly() {
             committed(3);
             stage.oracle.onStep(N2, new Input.ReadRequested(1));
@@ -72,7 +72,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("an answer to what was not asked, or was answered before")
+        @DisplayName("reject a reply to a read that was never requested or is already answered")
         void unasked() {
             committed(3);
             stage.oracle.onStep(N1, new Input.ReadRequested(1));
@@ -83,7 +83,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("a leader that answers before it has committed an entry of its term")
+        @DisplayName("reject a leader that answers before it has committed an entry of its term")
         void beforeOwnCommit() {
             committed(3);
             stage.step(N2).commits(3).unsynced();
@@ -98,7 +98,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("a leader that promises more to a follower than it knows to be committed")
+        @DisplayName("reject a leader that gives a follower a read index above its commit index")
         void tooMuch() {
             committed(3);
 
@@ -115,14 +115,14 @@ class OtherInvariantsTest {
         private final Stage stage = Stage.of(3, 1); // 4 is a learner
 
         @Test
-        @DisplayName("a learner that campaigns")
+        @DisplayName("reject a learner that campaigns")
         void campaigns() {
             assertViolates(
                     "M5", () -> stage.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced());
         }
 
         @Test
-        @DisplayName("a learner that asks for votes")
+        @DisplayName("reject a learner that requests votes")
         void asks() {
             stage.step(N4).role(RaftRole.LEARNER).unsynced();
 
@@ -130,7 +130,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("a learner's vote that makes a leader")
+        @DisplayName("reject an election won with a learner's vote")
         void votes() {
             stage.step(N4).votes(1, N1).role(RaftRole.LEARNER).synced();
 
@@ -138,7 +138,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("a learner's disk that makes a commitment")
+        @DisplayName("reject a commit that counts a learner's disk")
         void counts() {
             stage.elect(N1, 1, N1, N2);
             stage.step(N4).term(1).role(RaftRole.LEARNER).appends(noOp(1, 1)).synced();
@@ -147,7 +147,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("no learner that learns")
+        @DisplayName("accept a learner that only replicates")
         void allowed() {
             stage.elect(N1, 1, N1, N2);
             stage.replicate(noOp(1, 1), N2);
@@ -173,7 +173,7 @@ class OtherInvariantsTest {
         private final Stage stage = Stage.of(3, 0);
 
         @Test
-        @DisplayName("anything that a dead server does")
+        @DisplayName("reject any action of a crashed server")
         void deadIsDead() {
             stage.elect(N1, 1, N1, N2);
             stage.oracle.onCrash(N1);
@@ -186,7 +186,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("a server that was never started")
+        @DisplayName("reject a server that was never started")
         void unborn() {
             assertViolates("A1", () -> stage.oracle.onSent(new HeartbeatReply(1, NodeId.of(9), N2, 1)));
         }
@@ -223,7 +223,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("more messages on their way to a follower than may be")
+        @DisplayName("reject too many messages in flight to a follower")
         void messages() {
             stage.elect(N1, 1, N1, N2);
             stage.step(N1)
@@ -236,7 +236,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("more bytes on their way to a follower than may be")
+        @DisplayName("reject too many bytes in flight to a follower")
         void bytes() {
             stage.elect(N1, 1, N1, N2);
             stage.step(N1).says(next(large(2, 2048))).unsynced();
@@ -246,7 +246,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("more runs in one message than fit")
+        @DisplayName("reject too many runs in one message")
         void batch() {
             stage.elect(N1, 1, N1, N2);
 
@@ -258,7 +258,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("more bytes that wait to be committed than may be")
+        @DisplayName("reject too many uncommitted bytes")
         void uncommitted() {
             stage.elect(N1, 1, N1, N2);
             stage.step(N1).appends(large(2, 1090)).unsynced();
@@ -267,7 +267,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("nothing that was acknowledged, refused, sent again or committed before")
+        @DisplayName("accept traffic that was acknowledged, refused, retransmitted or committed in time")
         void allowed() {
             stage.elect(N1, 1, N1, N2);
 

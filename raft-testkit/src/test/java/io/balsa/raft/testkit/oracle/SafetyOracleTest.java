@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of safety, to")
+@DisplayName("The oracle's safety checks")
 class SafetyOracleTest {
 
     private static final byte[] RESULT = {1, 2, 3};
@@ -36,7 +36,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("nothing that Raft allows: an election, a commitment, a crash, the next leader")
+    @DisplayName("accept an election, a commit, a crash and the next leader")
     void allowsWhatIsRight() {
         committed();
         stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
@@ -53,7 +53,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S1: two leaders of one term")
+    @DisplayName("reject two leaders of one term (S1)")
     void twoLeaders() {
         stage.elect(N1, 1, N1, N2);
         stage.collectsVotes(N3, 1, N3);
@@ -62,13 +62,13 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S1: a leader without the votes of a majority")
+    @DisplayName("reject a leader without the votes of a majority (S1)")
     void leaderWithoutVotes() {
         assertViolates("S1", () -> stage.elect(N1, 1, N1));
     }
 
     @Test
-    @DisplayName("S1: who speaks as the leader of a term that it was not elected in")
+    @DisplayName("reject a leader's message from a server that did not win that term (S1)")
     void sendsAsUnelectedLeader() {
         stage.elect(N1, 1, N1, N2);
 
@@ -76,7 +76,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S2: a leader that replaces what it has")
+    @DisplayName("reject a leader that overwrites its own entries (S2)")
     void leaderReplaces() {
         stage.elect(N1, 1, N1, N2);
         stage.step(N1).appends(entry(2, 1, "x")).synced();
@@ -85,7 +85,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S3: two entries with the same index and term that differ")
+    @DisplayName("reject two entries with the same index and term that differ (S3)")
     void entriesDiffer() {
         stage.elect(N1, 1, N1, N2);
         stage.step(N1).appends(entry(2, 1, "x")).synced();
@@ -95,7 +95,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S3: equal entries after some that differ, also where three terms have met at an index")
+    @DisplayName("reject equal entries after different prefixes, also with three terms at one index (S3)")
     void whatComesBeforeDiffers() {
         stage.elect(N1, 1, N1, N2);
         stage.step(N2).term(3).appends(noOp(1, 2)).unsynced();
@@ -107,7 +107,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S4: a leader that lacks what is committed")
+    @DisplayName("reject a leader that lacks a committed entry (S4)")
     void leaderLacksCommitted() {
         committed();
 
@@ -115,7 +115,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S4: an old leader's commitment of what a later one does not have")
+    @DisplayName("reject an old leader's commit of an entry that a later leader lacks (S4)")
     void committedBehindTheBackOfALaterLeader() {
         Stage five = Stage.of(5, 0);
         five.elect(N1, 1, N1, N2, N3);
@@ -129,7 +129,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("nothing, where a candidate wins late in a term before the last commitment")
+    @DisplayName("accept a candidate that wins late, in a term before the last commit")
     void allowsALateWinner() {
         Stage five = Stage.of(5, 0);
         five.collectsVotes(N5, 1, N5, N4, N3);
@@ -143,7 +143,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S5: a state machine that applies another entry than the committed one")
+    @DisplayName("reject applying an entry other than the committed one (S5)")
     void appliesAnother() {
         committed();
 
@@ -151,7 +151,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S5: one that applies what its server does not know to be committed")
+    @DisplayName("reject applying an entry that the server does not know to be committed (S5)")
     void appliesEarly() {
         committed();
 
@@ -159,7 +159,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S5: one that applies the same again, or leaves one out")
+    @DisplayName("reject applying an entry twice, or skipping one (S5)")
     void appliesOutOfOrder() {
         committed();
         stage.step(N1).appends(entries(3, 4, 1)).synced();
@@ -172,7 +172,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S5: two that answer the same command differently")
+    @DisplayName("reject different results for the same command (S5)")
     void answersDiffer() {
         committed();
         stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
@@ -182,7 +182,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S6: a server that takes another entry for committed")
+    @DisplayName("reject a server that considers a different entry committed (S6)")
     void commitsAnother() {
         committed();
         stage.step(N3).term(1).appends(noOp(1, 1)).unsynced();
@@ -192,7 +192,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S7: a commitment of what is not on the disks of a majority")
+    @DisplayName("reject a commit of an entry that is not durable on a majority (S7)")
     void commitsEarly() {
         stage.elect(N1, 1, N1, N2);
         stage.step(N2).appends(noOp(1, 1)).unsynced();
@@ -201,7 +201,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S7: a committed entry that a disk drops later; seen when all are compared")
+    @DisplayName("reject a committed entry that a disk later drops, in the full check (S7)")
     void dropsCommitted() {
         committed();
         stage.step(N2).appends(noOp(1, 1)).synced();
@@ -210,7 +210,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S8: a leader that commits an entry of an earlier term because a majority has it")
+    @DisplayName("reject a leader that commits an entry of an earlier term because a majority has it (S8)")
     void commitsAnEarlierTerm() {
         stage.elect(N1, 1, N1, N2);
         stage.elect(N1, 2, N1, N2);
@@ -220,7 +220,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S8: a follower that knows of a commitment before any leader")
+    @DisplayName("reject a follower that learns of a commit before any leader (S8)")
     void followerCommits() {
         stage.elect(N1, 1, N1, N2);
         stage.replicate(noOp(1, 1), N2);
@@ -229,7 +229,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S9: a server whose log is not what it knows to be committed; seen when all are compared")
+    @DisplayName("reject a log that differs from the server's committed prefix, in the full check (S9)")
     void losesItsPrefix() {
         CommittedLog committedLog = new CommittedLog(stage.initialMembership);
         LogMirror right = new LogMirror(committedLog, new MembershipRows.Row(0, stage.initialMembership));
@@ -245,7 +245,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("S10: a disk that ends with a later term than what is committed, and lacks that")
+    @DisplayName("reject a durable log that ends in a later term but lacks a committed entry (S10)")
     void upToDateButIncomplete() {
         committed();
 
@@ -253,7 +253,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("nothing, where figure 8 says that it may be: an entry on a majority is overwritten")
+    @DisplayName("accept overwriting an entry on a majority, as figure 8 allows")
     void allowsFigure8() {
         Stage five = Stage.of(5, 0);
         EntryRun ofTerm2 = entry(2, 2, "two");
@@ -278,8 +278,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName(
-            "nothing, where a leader commits an entry of an earlier term indirectly, and another has a later one there")
+    @DisplayName("accept an indirect commit while another server has an entry of a later term at that index")
     void allowsALaterTermBesideAnIndirectCommitment() {
         Stage five = Stage.of(5, 0);
         EntryRun ofTerm2 = entry(2, 2, "two");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Of entries of sessions, the oracle objects (R4) to")
+@DisplayName("The oracle's session checks (R4)")
 class SessionRulesTest {
 
     private static final long TERM = 3;
@@ -49,8 +49,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName(
-            "nothing, where a command that comes again gets its first result, until the client has acknowledged it")
+    @DisplayName("accept a duplicate that gets its first result until the client acknowledges it")
     void repeats() {
         applies(11, command(1, 0, "a"), executed(11, false));
         applies(12, command(1, 0, "a"), executed(11, true));
@@ -75,7 +74,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a command beyond the shared limit that runs below level 3")
+    @DisplayName("reject a command beyond the shared limit that runs below level 3")
     void reclaimsTooEarly() {
         fill();
 
@@ -83,7 +82,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a command beyond the shared limit that is refused at level 3")
+    @DisplayName("reject a command beyond the shared limit that is refused at level 3")
     void doesNotReclaim() {
         fill();
         activateLevelThree(14);
@@ -92,7 +91,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a command that is run again after its result was reclaimed")
+    @DisplayName("reject a command that is run again after its result was reclaimed")
     void runsAgainAfterReclaiming() {
         fill();
         activateLevelThree(14);
@@ -103,7 +102,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("an id at level 3 that is a log index")
+    @DisplayName("reject an id at level 3 that is a log index")
     void idIsAnIndex() {
         activateLevelThree(11);
 
@@ -111,7 +110,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("an id at level 3 that the history before a restore gave out")
+    @DisplayName("reject an id at level 3 that the history before a restore gave out")
     void idRepeats() {
         activateLevelThree(11);
         applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62));
@@ -121,7 +120,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a session that outlives a restore at level 3")
+    @DisplayName("reject a session that outlives a restore at level 3")
     void outlivesRestore() {
         activateLevelThree(11);
         restoreAt(11);
@@ -136,7 +135,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a command that is run again")
+    @DisplayName("reject a command that is executed twice")
     void runsAgain() {
         applies(11, command(1, 0, "a"), executed(11, false));
 
@@ -144,7 +143,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a repetition with another result")
+    @DisplayName("reject a duplicate with a different result")
     void anotherResult() {
         applies(11, command(1, 0, "a"), executed(11, false));
         SessionAnswer other = new SessionAnswer.Executed(11, TERM, true, "other".getBytes(UTF_8));
@@ -153,13 +152,13 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a command that is not run the first time")
+    @DisplayName("reject a new command that is not executed")
     void neverRun() {
         assertViolates("R4", () -> applies(11, command(1, 0, "a"), executed(10, true)));
     }
 
     @Test
-    @DisplayName("another command that gets the result of the one whose number it has")
+    @DisplayName("reject a different command that gets the result of a reused sequence number")
     void reusedNumber() {
         applies(11, command(1, 0, "a"), executed(11, false));
 
@@ -167,7 +166,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a command that the client has acknowledged, and is run again")
+    @DisplayName("reject an acknowledged command that is executed again")
     void acknowledged() {
         applies(11, command(1, 0, "a"), executed(11, false));
         applies(12, new SessionRequest.KeepAlive(SESSION, 1), new SessionAnswer.KeptAlive());
@@ -176,7 +175,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a session that ends one entry too late")
+    @DisplayName("reject a session that ends one entry too late")
     void endsLate() {
         assertViolates(
                 "R4",
@@ -185,14 +184,14 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a session that ends one entry too early")
+    @DisplayName("reject a session that ends one entry too early")
     void endsEarly() {
         assertViolates(
                 "R4", () -> applies(SESSION + EXPIRY, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED)));
     }
 
     @Test
-    @DisplayName("nothing, where a session lives on because it is used")
+    @DisplayName("accept a session that stays open because it is used")
     void livesOn() {
         applies(SESSION + EXPIRY, new SessionRequest.KeepAlive(SESSION, 0), new SessionAnswer.KeptAlive());
         applies(SESSION + 2 * EXPIRY, command(1, 0, "a"), executed(SESSION + 2 * EXPIRY, false));
@@ -200,7 +199,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("a session that is opened under another id than that of its entry")
+    @DisplayName("reject a session whose id is not that of its entry")
     void anotherId() {
         assertViolates("R4", () -> applies(11, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(SESSION)));
     }

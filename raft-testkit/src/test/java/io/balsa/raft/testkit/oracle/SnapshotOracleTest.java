@@ -27,7 +27,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of snapshots, to")
+@DisplayName("The oracle's snapshot checks")
 class SnapshotOracleTest {
 
     private static final byte[] RESULT = {1};
@@ -64,7 +64,7 @@ class SnapshotOracleTest {
     }
 
     @Test
-    @DisplayName("nothing that is right: taken, sent, installed, restored, gone on from, found again")
+    @DisplayName("accept a snapshot that is taken, sent, installed, restored, extended and recovered")
     void allowsWhatIsRight() {
         applies(N1, 2, 2);
         stage.snaps(N1, upTo2);
@@ -88,11 +88,11 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("what is taken:")
+    @DisplayName("for taking")
     class Taken {
 
         @Test
-        @DisplayName("S5: one that says to cover more, or less, than the state machine had applied")
+        @DisplayName("reject a snapshot whose index differs from the applied index (S5)")
         void wrongLabel() {
             applies(N1, 2, 3);
 
@@ -101,8 +101,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName(
-                "nothing, where it was captured in time, and more was applied since, or what follows is no command")
+        @DisplayName("accept a timely capture followed by further applies, or by entries that are not commands")
         void allowsLate() {
             stage.step(N1).appends(noOp(5, 1)).synced();
             stage.replicate(noOp(5, 1), N2);
@@ -115,7 +114,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("S5: one of a state machine that was not captured")
+        @DisplayName("reject a snapshot without a capture (S5)")
         void notCaptured() {
             applies(N1, 2, 2);
 
@@ -123,7 +122,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("S6: one of what is not committed")
+        @DisplayName("reject a snapshot of uncommitted entries (S6)")
         void uncommitted() {
             applies(N1, 2, 4);
             stage.step(N1).appends(entry(5, 1, "x")).synced();
@@ -133,7 +132,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("M8: one with another membership than that as of its end, be it later or earlier")
+        @DisplayName("reject a snapshot with an earlier or later membership than that at its index (M8)")
         void wrongMembership() {
             stage.step(N1)
                     .appends(change(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
@@ -156,11 +155,11 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("what is installed:")
+    @DisplayName("for installing")
     class Installed {
 
         @Test
-        @DisplayName("D3: one that is not on the disk, whether it is counted on, installed or sent")
+        @DisplayName("reject relying on, installing or sending a snapshot that is not on disk (D3)")
         void notDurable() {
             assertViolates("D3", () -> stage.oracle.onStep(N3, new Input.SnapshotReceived(upTo2)));
             assertViolates("D3", () -> stage.step(N3).installs(upTo2).unsynced());
@@ -168,14 +167,14 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("S6 and M8: one of what is not committed, or with another membership")
+        @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
         void wrong() {
             assertViolates("S6", () -> stage.receives(N3, snapshot(5, 1, 0, stage.initialMembership)));
             assertViolates("M8", () -> stage.receives(N3, snapshot(4, 1, 0, voters(1, 2))));
         }
 
         @Test
-        @DisplayName("D5: one that is older than what is committed")
+        @DisplayName("reject a snapshot below the commit index (D5)")
         void old() {
             stage.receives(N2, upTo2);
 
@@ -183,7 +182,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("S2: one that takes the place of a leader's log")
+        @DisplayName("reject a snapshot that replaces a leader's log (S2)")
         void onLeader() {
             stage.restarts(N2, state(1, N1), noOp(1, 1), entries(2, 4, 1));
             stage.elect(N2, 2, N2, N3);
@@ -193,7 +192,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D5: entries that take the place of what it stands for")
+        @DisplayName("reject entries that overwrite what the snapshot covers (D5)")
         void entriesBelow() {
             install(upTo4);
 
@@ -201,7 +200,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D6: entries that leave a gap after it")
+        @DisplayName("reject a gap between the snapshot and the next entries (D6)")
         void gap() {
             install(upTo2);
 
@@ -209,7 +208,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D3: an acknowledgement of entries after it that are not on the disk")
+        @DisplayName("reject an acknowledgement of later entries that are not on disk (D3)")
         void acknowledged() {
             stage.receives(N3, upTo2);
             stage.step(N3)
@@ -222,7 +221,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D1: a state machine that goes back to one")
+        @DisplayName("reject a restore that moves the state machine backwards (D1)")
         void restoredBack() {
             applies(N1, 2, 3);
             stage.oracle.onCaptured(N1);
@@ -232,13 +231,13 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("S5: a state machine that is restored from one that the server does not have")
+        @DisplayName("reject a restore from a snapshot that the server does not have (S5)")
         void restoredFromNothing() {
             assertViolates("S5", () -> stage.oracle.onRestored(N1, upTo4));
         }
 
         @Test
-        @DisplayName("S5: a state machine that is not restored, and goes on after it")
+        @DisplayName("reject a state machine that continues after a snapshot without restoring it (S5)")
         void notRestored() {
             stage.receives(N3, upTo2);
             stage.step(N3).installs(upTo2).appends(entries(3, 4, 1)).synced();
@@ -249,11 +248,11 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("what is dropped:")
+    @DisplayName("for compaction")
     class Dropped {
 
         @Test
-        @DisplayName("D6: entries that no durable snapshot covers")
+        @DisplayName("reject entries that no durable snapshot covers (D6)")
         void uncovered() {
             applies(N1, 2, 2);
             stage.snaps(N1, upTo2);
@@ -262,7 +261,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D1: a log that begins earlier than it did")
+        @DisplayName("reject a log whose start moves backwards (D1)")
         void beginsEarlier() {
             applies(N1, 2, 2);
             stage.snaps(N1, upTo2);
@@ -273,11 +272,11 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("what is found after a restart:")
+    @DisplayName("for restarts")
     class Found {
 
         @Test
-        @DisplayName("D1: an older snapshot than there was, or none; unless damage has cost it")
+        @DisplayName("reject an older or missing snapshot, unless corruption destroyed the newest (D1)")
         void isLost() {
             applies(N1, 2, 4);
             stage.snaps(N1, upTo4);
@@ -288,7 +287,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("nothing, where a snapshot was made durable, and the process ended before anybody heard of it")
+        @DisplayName("accept a snapshot that became durable just before a crash, without being reported")
         void unheardOf() {
             applies(N1, 2, 4);
             stage.restartsWith(N1, upTo4, state(1, N1), noOp(1, 1), entries(2, 4, 1));
@@ -297,7 +296,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("S6 and M8: a snapshot of what is not committed, or with another membership")
+        @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
         void isWrong() {
             assertViolates(
                     "S6", () -> stage.restartsAfter(N3, snapshot(5, 1, 0, stage.initialMembership), state(1, N1)));
@@ -305,7 +304,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("nothing, where the log was dropped for a snapshot that it did not reach")
+        @DisplayName("accept a log that was dropped because it ended before the snapshot")
         void logIsShort() {
             stage.step(N3).appends(noOp(1, 1)).synced();
             stage.oracle.onSnapshotReceived(N3, upTo4);
@@ -315,7 +314,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("nothing, where the log was dropped for a snapshot that it contradicted")
+        @DisplayName("accept a log that was dropped because it conflicted with the snapshot")
         void logContradicts() {
             Stage other = Stage.of(3, 0);
             other.elect(N3, 1, N3, N2);
@@ -331,7 +330,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D7: a log that was dropped for a snapshot though it has what that covers")
+        @DisplayName("reject a log that was dropped although it matches the snapshot (D7)")
         void droppedInVain() {
             applies(N2, 2, 2);
             stage.snaps(N2, upTo2);
@@ -340,7 +339,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D7: a log that begins after entries that nobody had let go of")
+        @DisplayName("reject a log that lacks entries which were never compacted (D7)")
         void beginsLate() {
             applies(N2, 2, 2);
             stage.snaps(N2, upTo2);
@@ -349,7 +348,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("D4: entries after a snapshot that were acknowledged and are gone")
+        @DisplayName("reject the loss of acknowledged entries after a snapshot (D4)")
         void acknowledgedIsGone() {
             install(upTo2);
             stage.replicate(entries(3, 4, 1), N3);

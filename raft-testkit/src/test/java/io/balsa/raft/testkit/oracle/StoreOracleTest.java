@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of servers whose disk is wiped, to")
+@DisplayName("The oracle's checks of wiped servers")
 class StoreOracleTest {
 
     private static final long STORE = 33;
@@ -41,7 +41,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("nothing, where it forgets what it had voted and acknowledged, and learns it again")
+    @DisplayName("accept a server that forgets its votes and acknowledgements, and catches up again")
     void allowsForgetting() {
         stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, STORE));
         stage.wiped(N3, NEXT_STORE);
@@ -58,7 +58,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("nothing, where a vote that was given before still counts")
+    @DisplayName("accept counting a vote that was cast before the wipe")
     void allowsAnEarlierVote() {
         stage.collectsVotes(N1, 2, N1, N3);
         stage.wiped(N3, NEXT_STORE);
@@ -68,7 +68,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("S1: an election that is won by the vote of who has forgotten its earlier ones")
+    @DisplayName("reject an election won with the vote of a wiped voter (S1)")
     void electedByWipedVoter() {
         stage.wiped(N3, NEXT_STORE);
         stage.replicate(noOp(1, 1), N2);
@@ -81,7 +81,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("S1: one that leads a term which it led before, and forgot")
+    @DisplayName("reject a wiped server that leads the same term again (S1)")
     void leadsAgain() {
         stage.wiped(N1, 11);
         stage.collectsVotes(N1, 1, N1, N2);
@@ -90,7 +90,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("S7: a commitment that counts who has forgotten its earlier promises")
+    @DisplayName("reject a commit that counts a wiped voter (S7)")
     void committedByWipedVoter() {
         stage.step(N1).appends(entry(3, 1, "x")).synced();
         stage.wiped(N3, NEXT_STORE);
@@ -104,7 +104,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("nothing, where what it had acknowledged before is committed")
+    @DisplayName("accept a commit that counts an acknowledgement from before the wipe")
     void allowsAnEarlierAcknowledgement() {
         stage.step(N1).appends(entry(3, 1, "x")).synced();
         stage.replicate(entry(3, 1, "x"), N3);
@@ -117,7 +117,7 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("D3: promises in the name of a store that it does not have")
+    @DisplayName("reject replies that name a store which the server does not have (D3)")
     void wrongStore() {
         assertViolates("D3", () -> stage.oracle.onSent(new RequestVoteReply(1, N3, N1, true, NEXT_STORE, 0)));
         assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, 0)));
@@ -125,13 +125,13 @@ class StoreOracleTest {
     }
 
     @Test
-    @DisplayName("D7: a new store with entries in it")
+    @DisplayName("reject a new store with entries in it (D7)")
     void notEmpty() {
         assertViolates("D7", () -> stage.wiped(N3, NEXT_STORE, noOp(1, 1)));
     }
 
     @Test
-    @DisplayName("D2: a second vote in a term, from the same store")
+    @DisplayName("reject a second vote in a term, from the same store (D2)")
     void votesTwice() {
         stage.wiped(N3, NEXT_STORE);
         stage.step(N3).votes(1, N2).role(RaftRole.FOLLOWER).synced();

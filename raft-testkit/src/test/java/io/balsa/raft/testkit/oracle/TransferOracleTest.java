@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle objects, of transfers and leases, to")
+@DisplayName("The oracle's transfer and lease checks")
 class TransferOracleTest {
 
     private static final LogPosition END = new LogPosition(2, 1);
@@ -59,11 +59,11 @@ class TransferOracleTest {
     }
 
     @Nested
-    @DisplayName("transfers:")
+    @DisplayName("for transfers")
     class Transfers {
 
         @Test
-        @DisplayName("nothing that is right: to one that has everything, which asks for votes at once and leads")
+        @DisplayName("accept a transfer to an up-to-date voter, which campaigns at once and wins")
         void allowed() {
             isToHandOver();
             asks(N2);
@@ -76,7 +76,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("L2: a leader that goes on taking commands")
+        @DisplayName("reject a leader that keeps accepting commands (L2)")
         void takesCommands() {
             isToHandOver();
             answers(Readiness.READY);
@@ -86,7 +86,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("L2: a leader that refuses commands before a follower is ready")
+        @DisplayName("reject a leader that refuses commands before a follower is ready (L2)")
         void pausesInVain() {
             isToHandOver();
             answers(Readiness.BEHIND);
@@ -104,7 +104,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("nothing, where it takes commands in the breath in which it gives up, and after it")
+        @DisplayName("accept commands accepted in the Ready that aborts the transfer, and afterwards")
         void allowsCommandsAfterwards() {
             isToHandOver();
             stage.step(N1)
@@ -115,7 +115,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("L4: one that is asked to lead, but lacks something, or has no vote")
+        @DisplayName("reject a target that lacks entries or is not a voter (L4)")
         void unfit() {
             assertViolates("L4", () -> asks(N3));
             assertViolates("L4", () -> asks(N4));
@@ -124,7 +124,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("L4: one that claims to be asked to lead")
+        @DisplayName("reject a candidate that falsely claims a transfer (L4)")
         void falseClaim() {
             asks(N2);
             stage.step(N3).votes(2, N3).role(RaftRole.CANDIDATE).synced();
@@ -134,7 +134,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("S1: who asks another to lead, and does not lead")
+        @DisplayName("reject a transfer by a non-leader (S1)")
         void doesNotLead() {
             assertViolates("S1", () -> stage.oracle.onSent(new TimeoutNow(1, N2, N1)));
         }
@@ -158,7 +158,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("no read by a lease that is right")
+        @DisplayName("accept a valid lease read")
         void allowed() {
             isLeased(1, 2);
             stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
@@ -166,13 +166,13 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("a read at less than was committed when it was asked for")
+        @DisplayName("reject a read below the commit index at the time of the request")
         void tooEarly() {
             assertViolates("R3", () -> isLeased(1, 1));
         }
 
         @Test
-        @DisplayName("a lease in a term after which something is committed")
+        @DisplayName("reject a lease after a commit in a later term")
         void laterLeader() {
             anotherCommits();
             stage.oracle.onStep(N1, new Input.ReadRequested(1, true));
@@ -183,8 +183,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName(
-                "a read that is served when something is committed in a later term; unless the clocks are to blame")
+        @DisplayName("reject a read served after a commit in a later term, unless clocks are unsafe")
         void servedLate() {
             stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
             isLeased(1, 2);
@@ -196,7 +195,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("nothing, where the leader knows that it leads no more, or has handed over, since it was asked")
+        @DisplayName("accept a read requested before the leader stepped down or transferred leadership")
         void allowsWhatWasAskedBefore() {
             stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
             isLeased(1, 2);
@@ -208,7 +207,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("a lease after the leader has asked another to lead, for the rest of the term")
+        @DisplayName("reject a lease for the rest of the term after a transfer began")
         void handedOver() {
             asks(N2);
 
@@ -216,7 +215,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("a read that is served where less is applied")
+        @DisplayName("reject a read served before its index is applied")
         void notApplied() {
             isLeased(1, 2);
 
@@ -224,7 +223,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("a read by a lease that never was")
+        @DisplayName("reject a lease read without a lease")
         void noLease() {
             assertViolates("R3", () -> stage.oracle.onLeaseRead(N1, 2));
         }

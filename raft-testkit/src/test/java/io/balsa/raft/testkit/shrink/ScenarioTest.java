@@ -24,7 +24,7 @@ class ScenarioTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    @DisplayName("that a run was written down as is that run, event by event")
+    @DisplayName("replays the run that it recorded, event by event")
     void isTheRunThatItRecords(long seed) {
         Shrinker.Recorded recorded = Shrinker.record(Plan.of(seed), new RegisterWorkload(Plan.of(seed)));
 
@@ -36,7 +36,7 @@ class ScenarioTest {
     }
 
     @Test
-    @DisplayName("decides the fates that are written down, and leaves the others to the weather")
+    @DisplayName("decides the listed fates, and leaves the others to the network profile")
     void doesNotNeedTheWeatherForWhatIsWritten() {
         // Late snapshots depend on whether the network duplicates at all, so both profiles must.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)
@@ -55,7 +55,7 @@ class ScenarioTest {
     }
 
     @Test
-    @DisplayName("keeps the errands of the operator")
+    @DisplayName("keeps the operator's actions")
     void keepsAdminActions() {
         Plan plan = Plan.of(1, 3).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), 200_000_000L));
         Shrinker.Recorded recorded = Shrinker.record(plan, new RegisterWorkload(plan));
@@ -93,7 +93,7 @@ class ScenarioTest {
                 "fate 1->2 Gossip 3 lost",
                 "once upon a time"
             })
-    @DisplayName("in which a line is not understood is refused, and the line named")
+    @DisplayName("with an invalid line is rejected, naming the line")
     void refusesWhatItDoesNotUnderstand(String line) {
         assertThatThrownBy(() -> ScenarioText.read("seed = 1\n" + line))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -102,7 +102,7 @@ class ScenarioTest {
     }
 
     @Test
-    @DisplayName("is minimized to those parts that it takes")
+    @DisplayName("is minimized to the necessary parts")
     void deltaDebuggingFindsTheParts() {
         Draws draws = new Draws(1);
         for (int round = 0; round < 50; round++) {

@@ -33,7 +33,7 @@ class ShrinkerTest {
     }
 
     @Test
-    @DisplayName("makes a failing run small, and it still fails, of the same cause")
+    @DisplayName("minimizes a failing run, which still fails for the same reason")
     void makesSmall() {
         ClusterRun.Result failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
@@ -57,7 +57,7 @@ class ShrinkerTest {
 
     @Tag("long")
     @Test
-    @DisplayName("comes to the same scenario each time")
+    @DisplayName("gives the same scenario each time")
     void isDeterministic() {
         Scenario one =
                 shrinker(60, new ArrayList<>()).shrink(failing()).orElseThrow().scenario();
@@ -68,7 +68,7 @@ class ShrinkerTest {
     }
 
     @Test
-    @DisplayName("that is given up hands over what it has, which fails")
+    @DisplayName("that reaches its limit returns a scenario that still fails")
     void isBounded() {
         Shrinker.Shrunk shrunk =
                 shrinker(5, new ArrayList<>()).shrink(failing()).orElseThrow();

@@ -56,7 +56,7 @@ class BranchCoverageTest {
     private Path folder;
 
     @Test
-    @DisplayName("are all but a few taken by a sweep, and it is said which are not")
+    @DisplayName("are almost all taken by a sweep, which lists the rest")
     void areTaken() throws Exception {
         System.out.printf("-Dbranches.from=%d -Dbranches.seeds=%d%n", FROM, SEEDS);
         Map<String, byte[]> classes = classesOfTheCore();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Order(1)
-@DisplayName("What once failed does not fail any more:")
+@DisplayName("Past failures stay fixed:")
 class RegressionsTest {
 
     @Tag("long")
@@ -58,7 +58,7 @@ class RegressionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"voter", "learner"})
-    @DisplayName("the scenarios of a failed snapshot sync still bring it about")
+    @DisplayName("the scenarios of a failed snapshot sync still trigger it")
     void snapshotSyncStillFails(String role) throws IOException {
         String text = Files.readString(resource("scenarios/" + role + "-fails-to-sync-snapshot.scenario"));
 

@@ -29,21 +29,21 @@ class SweepTest {
     private static final Sweep.Listener NOBODY = new Sweep.Listener() {};
 
     @Test
-    @DisplayName("of a few fixed seeds finds nothing violated")
+    @DisplayName("of a few fixed seeds finds no violation")
     void passesAtFirst() {
         assertThat(sweep(QUICK_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
     }
 
     @Tag("long")
     @Test
-    @DisplayName("of more fixed seeds finds nothing violated")
+    @DisplayName("of more fixed seeds finds no violation")
     void passesWithMore() {
         assertThat(sweep(FEW_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
     }
 
     @Tag("soak")
     @Test
-    @DisplayName("of many seeds finds nothing violated, and sees enough happen")
+    @DisplayName("of many seeds finds no violation and meets the coverage floors")
     void passes() {
         SweepResult result = sweep(SEEDS);
 
@@ -56,7 +56,7 @@ class SweepTest {
 
     @Tag("long")
     @Test
-    @DisplayName("comes to the same on one thread and on three, and reports in the order of the seeds")
+    @DisplayName("gives the same result on one thread and on three, in seed order")
     void doesNotDependOnThreads() {
         List<String> alone = new ArrayList<>();
         List<String> together = new ArrayList<>();
@@ -71,7 +71,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("that fails goes on, and comes to a violation")
+    @DisplayName("continues after a failure, and reports a violation")
     void keepsFailures() {
         SweepResult result = new Sweep(new Sweep.Request(101, 8, 2), everyFifthFails(), NOBODY).run();
 
@@ -82,7 +82,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("that is to stop at the first failure forgets what comes after it")
+    @DisplayName("that stops at the first failure ignores later seeds")
     void stopsAtTheFirst() {
         Sweep.Request request = new Sweep.Request(101, 50, 3, true, Long.MAX_VALUE);
 
@@ -93,7 +93,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("notices that a seed does not mean the same run twice")
+    @DisplayName("detects a seed whose run is not deterministic")
     void noticesChance() {
         AtomicLong other = new AtomicLong();
 
@@ -106,7 +106,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("takes an exception that escapes from a run for a violation")
+    @DisplayName("reports an exception that escapes from a run as a violation")
     void noticesExceptions() {
         SweepResult result = new Sweep(
                         new Sweep.Request(1, 2, 1),
@@ -121,7 +121,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("in which nothing is violated, but too little has happened, is too short")
+    @DisplayName("without violations but with too little coverage falls short")
     void noticesIdleness() {
         ClusterRun.Result idle = new ClusterRun(1).run();
 
@@ -132,7 +132,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("begins nothing more when its time is over")
+    @DisplayName("starts no run after its time limit")
     void minds() {
         SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NOBODY).run();
 
@@ -141,7 +141,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("of nothing is refused")
+    @DisplayName("without seeds is rejected")
     void needsSeeds() {
         assertThatThrownBy(() -> new Sweep.Request(1, 0, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Sweep.Request(1, 1, 1, false, 0)).isInstanceOf(IllegalArgumentException.class);

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The ledger of what clients are told")
+@DisplayName("The ledger of client results")
 class LedgerTest {
 
     private final Ledger ledger = new Ledger(ByteFormat::of);
 
     @Test
-    @DisplayName("keeps any exception of whoever looks at an answer, which a future would swallow")
+    @DisplayName("keeps an exception from a result check, which a future would swallow")
     void keepsExceptions() {
         ledger.check(() -> {
             throw new IllegalStateException("not thought of");
@@ -24,7 +24,7 @@ class LedgerTest {
     }
 
     @Test
-    @DisplayName("does not take an exception that the library does not promise for an unknown outcome")
+    @DisplayName("does not treat an undocumented exception as an unknown outcome")
     void knowsAnswers() {
         byte[] command = "p k v".getBytes(UTF_8);
         ledger.propose(command);

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The history of clients of registers")
+@DisplayName("The history of register clients")
 class RegisterHistoryTest {
 
     private static final int MANY = 60;
@@ -55,7 +55,7 @@ class RegisterHistoryTest {
     }
 
     @Test
-    @DisplayName("is explained by the log at once, however many commands are under way and are equal and unanswered")
+    @DisplayName("is linearized by the log order at once, even with many equal pending commands")
     void manyAtOnce() {
         List<Long> puts = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
@@ -87,7 +87,7 @@ class RegisterHistoryTest {
     }
 
     @Test
-    @DisplayName("counts of equal commands that one at its index that was acknowledged there")
+    @DisplayName("places each of several equal commands at the index of its acknowledgement")
     void equalOnes() {
         long first = delete();
         long second = delete();
@@ -104,7 +104,7 @@ class RegisterHistoryTest {
     }
 
     @Test
-    @DisplayName("is not explained where a read saw what was replaced before it began")
+    @DisplayName("is not linearizable if a read saw a value overwritten before it began")
     void staleRead() {
         long first = put("a");
         apply("a");
@@ -121,7 +121,7 @@ class RegisterHistoryTest {
     }
 
     @Test
-    @DisplayName("is not explained where an effect was seen of what was refused, or never applied")
+    @DisplayName("is not linearizable if a refused or unapplied command had a visible effect")
     void phantoms() {
         history.failed(put("a"), Outcome.NOT_APPLIED, 0);
         read("a");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("Clients with sessions object (R4) to")
+@DisplayName("The session checks of clients (R4)")
 class SessionWatchTest {
 
     private static final SessionAnswer.Executed FIRST = executed(7, false, "done");
@@ -34,7 +34,7 @@ class SessionWatchTest {
     }
 
     @Test
-    @DisplayName("a command of a session that is applied at two indexes")
+    @DisplayName("reject a session command that is applied at two indexes")
     void appliedTwice() {
         byte[] command = Registers.put("k1", "c1.1");
         watch.onProposed(command);
@@ -44,14 +44,14 @@ class SessionWatchTest {
     }
 
     @Test
-    @DisplayName("nothing, where a command without a session is")
+    @DisplayName("accept a command without a session that is applied twice")
     void withoutSession() {
         applies(5, Registers.delete("k1"));
         applies(6, Registers.delete("k1"));
     }
 
     @Test
-    @DisplayName("a command under a number that was used, if it is applied")
+    @DisplayName("reject an applied command with a reused sequence number")
     void never() {
         ByteBuffer never = SessionWatch.never();
         byte[] command = new byte[never.remaining()];
@@ -61,7 +61,7 @@ class SessionWatchTest {
     }
 
     @Test
-    @DisplayName("a session that two clients get")
+    @DisplayName("reject one session given to two clients")
     void sameSession() {
         watch.onOpened(9);
         watch.onOpened(10);
@@ -70,7 +70,7 @@ class SessionWatchTest {
     }
 
     @Test
-    @DisplayName("a late repetition that is carried out, or gets another place or result")
+    @DisplayName("reject a late duplicate that is executed, or gets a different index or result")
     void repetitions() {
         SessionWatch.requireRepetition(FIRST, executed(7, true, "done"));
 
@@ -80,7 +80,7 @@ class SessionWatchTest {
     }
 
     @ParameterizedTest
-    @DisplayName("a late repetition that is refused for another reason than that it is late")
+    @DisplayName("reject a late duplicate that is refused for a reason other than being late")
     @EnumSource(SessionRefusal.class)
     void refusals(SessionRefusal reason) {
         SessionAnswer refused = new SessionAnswer.Refused(reason);
@@ -93,7 +93,7 @@ class SessionWatchTest {
     }
 
     @Test
-    @DisplayName("another command under a number that was used, if it gets a result")
+    @DisplayName("reject a result for a different command with a reused sequence number")
     void reusedNumber() {
         SessionWatch.requireRefusal(new SessionAnswer.Refused(SessionRefusal.SEQUENCE_REUSED));
 

@@ -24,7 +24,7 @@ class ClusterRunTest {
     private static final int RUNS = 3;
 
     @Test
-    @DisplayName("does the same twice, if it is given the same seed")
+    @DisplayName("repeats its run for the same seed")
     void isDeterministic() {
         for (long seed = 1; seed <= 5; seed++) {
             ClusterRun.Result first = new ClusterRun(seed).run();
@@ -35,7 +35,7 @@ class ClusterRunTest {
     }
 
     @Test
-    @DisplayName("does the same, however often its servers are compared")
+    @DisplayName("gives the same run however often its servers are compared")
     void isTheSameInSteps() {
         for (long seed = 1; seed <= 5; seed++) {
             ClusterRun.Result fast = new ClusterRun(seed).run();
@@ -47,7 +47,7 @@ class ClusterRunTest {
     }
 
     @Test
-    @DisplayName("loses no work in fair weather without faults, and nobody is elected twice")
+    @DisplayName("loses no work and keeps its first leader when there are no faults")
     void isStableWithoutFaults() {
         // A leader dies at the end, so a follower that forwarded a command to it cannot know the
         // outcome.
@@ -74,7 +74,7 @@ class ClusterRunTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Fault.class)
-    @DisplayName("stands every kind of fault, one at a time")
+    @DisplayName("survives every kind of fault, one at a time")
     void standsEachFault(Fault fault) {
         Coverage coverage = new Coverage();
         int scheduledFaults = 0;

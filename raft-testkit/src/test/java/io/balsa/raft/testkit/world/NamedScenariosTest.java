@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Three simulated servers, of real nodes on virtual time, while clients write and read")
+@DisplayName("Three simulated servers with active clients")
 class NamedScenariosTest {
 
     private static final long SECOND = 1_000_000_000L;
@@ -72,7 +72,7 @@ class NamedScenariosTest {
     }
 
     @Test
-    @DisplayName("transfer: a follower leads as soon as it is asked to, in the next term, and its predecessor says so")
+    @DisplayName("transfer: the target leads at once in the next term, and its predecessor reports that")
     void transfer() {
         List<CompletableFuture<NodeId>> handed = new ArrayList<>();
         List<SimulatedServer> servers = new ArrayList<>();
@@ -111,8 +111,7 @@ class NamedScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "stalled disk: a leader whose disk does not answer gives up, though its heartbeats flow, and others go on")
+    @DisplayName("stalled disk: the leader steps down although its heartbeats flow, and the others continue")
     void stalledDisk() {
         List<SimulatedServer> stalled = new ArrayList<>();
         List<Long> committed = new ArrayList<>();
@@ -131,8 +130,7 @@ class NamedScenariosTest {
     }
 
     @Test
-    @DisplayName(
-            "suspected peer: a follower that is cut off is reported as silent, and no more when it is back; the leader stays")
+    @DisplayName("suspected peer: a partitioned follower is reported as silent until it returns, and the leader stays")
     void suspectedPeer() {
         List<SimulatedServer> both = new ArrayList<>();
         Cut[] cut = new Cut[1];

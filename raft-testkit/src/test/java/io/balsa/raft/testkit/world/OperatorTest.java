@@ -42,7 +42,7 @@ class OperatorTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(ActionKind.class)
-    @DisplayName("breaks nothing by any kind of act, without any fault")
+    @DisplayName("violates nothing with any kind of action when there are no faults")
     void breaksNothing(ActionKind act) {
         Coverage coverage = runs(Set.of(), EnumSet.of(act));
 
@@ -60,13 +60,13 @@ class OperatorTest {
         "TRANSFER, SWITCH_SETTINGS, TRANSFERS",
         "SNAPSHOT, EXPORT, SNAPSHOTS_TAKEN",
     })
-    @DisplayName("does what it says")
+    @DisplayName("performs the actions that it requests")
     void doesWhatItSays(ActionKind one, ActionKind other, Counter seen) {
         assertThat(runs(Set.of(), EnumSet.of(one, other)).of(seen)).isPositive();
     }
 
     @Test
-    @DisplayName("is told of everything that must be refused, and it changes nothing")
+    @DisplayName("has every illegal request refused without effect")
     void isRefused() {
         Coverage coverage = runs(Set.of(), EnumSet.of(ActionKind.ILLEGAL));
 
@@ -74,7 +74,7 @@ class OperatorTest {
     }
 
     @Test
-    @DisplayName("works while disks are wiped, and those who lost theirs are let in again")
+    @DisplayName("works while disks are wiped, and the wiped servers are readmitted")
     void wipes() {
         Coverage coverage = runs(EnumSet.of(Fault.WIPE), EnumSet.of(ActionKind.ADD_VOTER));
 
@@ -82,7 +82,7 @@ class OperatorTest {
     }
 
     @Test
-    @DisplayName("does the same twice, event by event")
+    @DisplayName("repeats its run, event by event")
     void isDeterministic() {
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan = Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), OFTEN));
