@@ -22,7 +22,7 @@ final class SimulatedHandle implements DiskFile {
         this.bornIn = disk.incarnation();
     }
 
-    private void requireLife() throws IOException {
+    private void requireCurrentIncarnation() throws IOException {
         disk.requirePower();
         if (bornIn != disk.incarnation()) {
             throw new IOException("the process that opened " + name + " is gone");
@@ -47,7 +47,7 @@ final class SimulatedHandle implements DiskFile {
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
         requireOffset(position);
-        requireLife();
+        requireCurrentIncarnation();
         disk.before(Operation.READ, name, part -> {});
         int most = disk.atMost(Operation.READ, name, into.remaining());
         return file.read(
@@ -59,7 +59,7 @@ final class SimulatedHandle implements DiskFile {
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
         requireOffset(position);
-        requireLife();
+        requireCurrentIncarnation();
         disk.before(Operation.WRITE, name, part -> write(from, position, (int) (part * from.remaining())));
         file.badBlocks().overwrite(position, from.remaining(), file.size());
         return write(from, position, disk.atMost(Operation.WRITE, name, from.remaining()));
@@ -82,7 +82,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void preallocate(long size) throws IOException {
-        requireLife();
+        requireCurrentIncarnation();
         disk.before(Operation.WRITE, name, part -> grow(file.size() + (long) (part * (size - file.size()))));
         grow(size);
     }
@@ -100,7 +100,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void force() throws IOException {
-        requireLife();
+        requireCurrentIncarnation();
         try {
             disk.carryOut(Operation.FORCE, name, () -> disk.force(file));
         } catch (IOException e) {
@@ -113,7 +113,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void truncate(long size) throws IOException {
-        requireLife();
+        requireCurrentIncarnation();
         requireOffset(size);
         disk.carryOut(Operation.WRITE, name, () -> {
             if (size < file.size()) {
@@ -124,7 +124,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public long size() throws IOException {
-        requireLife();
+        requireCurrentIncarnation();
         return file.size();
     }
 

@@ -76,7 +76,7 @@ public final class TestkitMain implements Runnable {
 
     private static int wrongUsage(ParameterException failure, String[] args) {
         CommandLine command = failure.getCommandLine();
-        say(command, failure, "; see " + command.getCommandSpec().qualifiedName() + " --help");
+        printError(command, failure, "; see " + command.getCommandSpec().qualifiedName() + " --help");
         return USAGE;
     }
 
@@ -85,11 +85,11 @@ public final class TestkitMain implements Runnable {
         if (!(failure instanceof IllegalArgumentException)) {
             throw failure;
         }
-        say(command, failure, "");
+        printError(command, failure, "");
         return USAGE;
     }
 
-    private static void say(CommandLine command, Exception failure, String more) {
+    private static void printError(CommandLine command, Exception failure, String more) {
         String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         PrintWriter err = command.getErr();
         err.println(command.getColorScheme().errorText("raft-testkit: " + message + more));

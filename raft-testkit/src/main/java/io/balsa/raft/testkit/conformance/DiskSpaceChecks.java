@@ -29,7 +29,7 @@ final class DiskSpaceChecks {
                     "scrubbing-finds-nothing-in-a-sound-store",
                     "Scrubbing an intact store, between writes or after compaction, finds no corruption and"
                             + " changes nothing.",
-                    DiskSpaceChecks::scrubbingFindsNothingInASoundStore),
+                    DiskSpaceChecks::scrubbingFindsNothingInAnIntactStore),
             full(
                     "full-disks-change-nothing",
                     "An append to a full disk throws, and neither writes nor truncates; after a"
@@ -87,7 +87,7 @@ final class DiskSpaceChecks {
         Expect.equal(fixture.entriesOf(found), before, "the entries after a restart");
     }
 
-    private static void scrubbingFindsNothingInASoundStore(StorageFixture fixture) {
+    private static void scrubbingFindsNothingInAnIntactStore(StorageFixture fixture) {
         scrub(fixture, "an empty store");
         fixture.appendSix();
         scrub(fixture, "a store with entries");

@@ -120,7 +120,7 @@ final class ReadChecks {
             }
         }
         try {
-            reader.join().forEach(ReadChecks::requireWhole);
+            reader.join().forEach(ReadChecks::requireComplete);
         } catch (CompletionException e) {
             throw Expect.seen("A read by another thread has thrown " + e.getCause());
         }
@@ -140,7 +140,7 @@ final class ReadChecks {
         return read;
     }
 
-    private static void requireWhole(EntryRun run) {
+    private static void requireComplete(EntryRun run) {
         for (LogEntry entry : run.entries()) {
             String payload = Values.text(ByteBuffer.wrap(entry.data()));
             Expect.equal(payload.substring(1), Long.toString(run.term()), "the term in the payload of " + entry);

@@ -45,7 +45,7 @@ final class TransferChecks {
                     "damaged-transfers-are-refused",
                     "A size or checksum mismatch throws a DamagedSnapshotException and discards the data: the"
                             + " next transfer starts at 0.",
-                    TransferChecks::damagedTransfersAreRefused));
+                    TransferChecks::corruptTransfersAreRefused));
 
     private TransferChecks() {}
 
@@ -110,7 +110,7 @@ final class TransferChecks {
         Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the position before the first entry");
     }
 
-    private static void damagedTransfersAreRefused(StorageFixture fixture) {
+    private static void corruptTransfersAreRefused(StorageFixture fixture) {
         SnapshotInfo announced = announced(LAST, "announced");
         for (String came : List.of("short", "otherwise", "much too long for it", "")) {
             try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {

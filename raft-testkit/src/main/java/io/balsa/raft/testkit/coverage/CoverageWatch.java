@@ -314,7 +314,7 @@ public final class CoverageWatch {
                 onPreVoteAnswered(server, reply);
             }
         }
-        server.wants(ready);
+        server.recordWrites(ready);
     }
 
     private void onEntries(WatchedServer server, Ready ready) {

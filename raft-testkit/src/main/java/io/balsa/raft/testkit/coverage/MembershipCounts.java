@@ -87,12 +87,12 @@ final class MembershipCounts {
 
     void onReady(WatchedServer server, Ready ready) {
         boolean isOut = everMembers.contains(server.id) && !latest().contains(server.id);
-        if (isOut && (asks(ready.messages()) || asks(ready.messagesAfterSync()))) {
+        if (isOut && (requestsVotes(ready.messages()) || requestsVotes(ready.messagesAfterSync()))) {
             coverage.count(Counter.REMOVED_SHOUTED);
         }
     }
 
-    private static boolean asks(Collection<? extends Message> messages) {
+    private static boolean requestsVotes(Collection<? extends Message> messages) {
         for (Message message : messages) {
             if (message instanceof PreVote || message instanceof RequestVote) {
                 return true;

@@ -96,7 +96,7 @@ final class WatchedServer {
         return proposed > commitIndex;
     }
 
-    void wants(Ready ready) {
+    void recordWrites(Ready ready) {
         if (ready.mustSync()) {
             unsynced.add(new Write(
                     ready.number(),

@@ -18,7 +18,7 @@ final class Electability {
 
     private Electability() {}
 
-    static boolean isGiven(Collection<NodeId> some, Function<NodeId, ServerView> views) {
+    static boolean isPossible(Collection<NodeId> some, Function<NodeId, ServerView> views) {
         return some.stream().anyMatch(id -> canWin(views.apply(id), some, views));
     }
 

@@ -67,14 +67,14 @@ final class ElectionEligibility {
             handsOver = true;
             handedOverNanos = nowNanos;
         } else if (input instanceof Input.Received received && received.message() instanceof PreVoteReply reply) {
-            hear(core, reply.removedAt());
+            onRemovalNotice(core, reply.removedAt());
         } else if (input instanceof Input.Received received && received.message() instanceof RequestVoteReply reply) {
-            hear(core, reply.removedAt());
+            onRemovalNotice(core, reply.removedAt());
         }
     }
 
     /** Records a notice that a membership without this server was committed at this index. */
-    private void hear(RaftCore core, long removedAt) {
+    private void onRemovalNotice(RaftCore core, long removedAt) {
         isRemoved |= removedAt > 0 && removedAt >= core.membershipIndex();
     }
 
@@ -97,7 +97,7 @@ final class ElectionEligibility {
         return !isWhole;
     }
 
-    private boolean isForgetful(RaftCore core) {
+    private boolean hasLostStore(RaftCore core) {
         long known = core.membership().storeOf(self);
         long store = view.store().id;
         return known != 0 && store != 0 && known != store;
@@ -124,11 +124,11 @@ final class ElectionEligibility {
     }
 
     private boolean isIntact(RaftCore core) {
-        return core.membership().isVoter(self) && !isForgetful(core) && !isUnderRepair(core) && !hasSlowDisk();
+        return core.membership().isVoter(self) && !hasLostStore(core) && !isUnderRepair(core) && !hasSlowDisk();
     }
 
     /** Whether it must campaign when its timer expires. */
-    boolean isOpen(RaftCore core) {
+    boolean mustCampaign(RaftCore core) {
         return isIntact(core) && (!isFull || isOnlyVoter(core)) && !isRemoved && !isBoundSince(heardNanos);
     }
 

@@ -178,7 +178,7 @@ final class ElectionRules {
             // deadline, which may date from when more voters had a higher priority.
             latestDeadlineNanos = latest;
         } else if (timePassed
-                && (!eligibility.isOpen(core) || core.awaitsElectionTurn())
+                && (!eligibility.mustCampaign(core) || core.awaitsElectionTurn())
                 && latest - latestDeadlineNanos > 0) {
             latestDeadlineNanos = latest; // its wait may have expired, and it keeps waiting
         }

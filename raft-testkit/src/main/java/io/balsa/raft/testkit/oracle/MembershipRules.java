@@ -40,7 +40,7 @@ final class MembershipRules {
                         requireOverlap(view, before.membership(), after);
                     }
                     if (asLeader && run.term() == ready.term()) {
-                        requireFree(view, ready, before, index);
+                        requirePreviousCommitted(view, ready, before, index);
                     }
                 }
             }
@@ -51,7 +51,7 @@ final class MembershipRules {
      * A leader changes the membership only after committing the previous one and an entry of its own term (M2). It
      * leaves the joint phase only after committing the joint membership (M4).
      */
-    private static void requireFree(ServerView view, Ready ready, MembershipRows.Row before, long index) {
+    private static void requirePreviousCommitted(ServerView view, Ready ready, MembershipRows.Row before, long index) {
         if (before.index() > ready.commitIndex()) {
             throw new Violation(
                     before.membership().isJoint() ? "M4" : "M2",

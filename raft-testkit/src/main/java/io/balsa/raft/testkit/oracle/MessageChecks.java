@@ -98,7 +98,7 @@ final class MessageChecks implements Message.Handler {
     }
 
     /** A server may vote only if it has no unrepaired loss of entries. */
-    private void requireWhole(Message message) {
+    private void requireComplete(Message message) {
         if (sender.store().isUnderRepair()) {
             throw new Violation("D3", message + " but its lost entries are not repaired yet");
         }
@@ -107,7 +107,7 @@ final class MessageChecks implements Message.Handler {
     /** The term and the candidate's own vote must be durable. */
     @Override
     public void onRequestVote(RequestVote request) {
-        requireWhole(request);
+        requireComplete(request);
         if (request.term() > sender.campaignedTerm) {
             requireVoter(request);
         }
@@ -121,7 +121,7 @@ final class MessageChecks implements Message.Handler {
         requireStore(reply, reply.storeId());
         requireTerm(reply);
         if (reply.granted()) {
-            requireWhole(reply);
+            requireComplete(reply);
             requireVote(reply, reply.to());
         }
     }

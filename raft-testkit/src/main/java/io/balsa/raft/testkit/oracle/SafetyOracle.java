@@ -106,7 +106,7 @@ public final class SafetyOracle {
         return view;
     }
 
-    private ServerView living(NodeId id, String does) {
+    private ServerView runningView(NodeId id, String does) {
         ServerView view = view(id);
         if (!view.isUp) {
             throw new Violation("A1", id + " is down and " + does);
@@ -126,7 +126,7 @@ public final class SafetyOracle {
 
     /** Whether these servers can elect one of themselves, judging by their disks. */
     public boolean canElect(Collection<NodeId> some) {
-        return Electability.isGiven(some, this::view);
+        return Electability.isPossible(some, this::view);
     }
 
     /** From now on clocks may drift by more than the settings allow for, so leases guarantee nothing (R3). */
@@ -160,8 +160,8 @@ public final class SafetyOracle {
      * Records that corruption destroyed data. The server may restart with an older snapshot or a shorter log, provided
      * that it reports the loss. Called before {@link #onStart}.
      */
-    public void onDamaged(NodeId id) {
-        view(id).isDamaged = true;
+    public void onCorrupted(NodeId id) {
+        view(id).isCorrupted = true;
     }
 
     /** A host is about to delete this replica. Any later store must begin with its term and vote (D1, D2). */
@@ -181,11 +181,11 @@ public final class SafetyOracle {
 
     /** Records that a server's Readies up to this number are durable. */
     public void onDurable(NodeId id, long number) {
-        ServerView view = living(id, "syncs");
+        ServerView view = runningView(id, "syncs");
         boolean entries = false;
         while (!view.writes.isEmpty() && view.writes.peek().number() <= number) {
             ServerView.Write write = view.writes.remove();
-            write.reach(view.store());
+            write.applyTo(view.store());
             entries |= !write.runs().isEmpty() || write.install().isPresent();
         }
         if (entries) {
@@ -217,7 +217,7 @@ public final class SafetyOracle {
 
     /** See {@link #onStep(NodeId, RaftCore, Input)}. */
     void onStep(NodeId id, Input input) {
-        ServerView view = living(id, "steps");
+        ServerView view = runningView(id, "steps");
         if (input instanceof Input.ReadRequested read) {
             reads.onAsked(view, read);
         } else {
@@ -246,7 +246,7 @@ public final class SafetyOracle {
 
     /** See {@link #onReady(NodeId, RaftCore, Ready)}. */
     void onReady(NodeId id, CoreFacts core, Ready ready) {
-        ServerView view = living(id, "produces output");
+        ServerView view = runningView(id, "produces output");
         boolean stillLeads = view.leads(ready.term()) && ready.role() == RaftRole.LEADER;
         boolean wasOrIsLeader = view.leads(ready.term()) || ready.role() == RaftRole.LEADER;
         boolean isNewRole = MembershipRules.isNewRole(view, ready);
@@ -254,7 +254,7 @@ public final class SafetyOracle {
         long lastBefore = view.log.last();
         CommitRules.Before before = new CommitRules.Before(
                 view.electorate(), view.log.memberships().latest().index());
-        view.go(ready);
+        view.adoptTermAndVote(ready);
         view.snapshots.install(ready, stillLeads);
         append(view, ready, stillLeads);
         ready.entries().forEach(sessions::onAppended);
@@ -291,7 +291,7 @@ public final class SafetyOracle {
     /** Makes the latest membership in the server's log the one in effect. */
     private void adopt(ServerView view) {
         Membership latest = view.log.memberships().latest().membership();
-        if (!view.goesBy(latest)) {
+        if (!view.usesMembership(latest)) {
             view.adopt(new Electorate(latest, this::view));
         }
     }
@@ -314,7 +314,7 @@ public final class SafetyOracle {
                 match(view, index);
             }
         }
-        view.wants(ready, hashes);
+        view.recordWrites(ready, hashes);
     }
 
     /** Log matching (S3): logs with an entry of the same index and term agree on all earlier entries. */
@@ -352,27 +352,27 @@ public final class SafetyOracle {
      * Records that a state machine is captured between two commands. The snapshot contains everything applied so far.
      */
     public void onCaptured(NodeId id) {
-        living(id, "is captured").snapshots.onCaptured();
+        runningView(id, "is captured").snapshots.onCaptured();
     }
 
     /** A snapshot of the state machine that was captured is durable and visible. */
     public void onSnapshotTaken(NodeId id, SnapshotInfo snapshot) {
-        living(id, "takes a snapshot").snapshots.onTaken(snapshot);
+        runningView(id, "takes a snapshot").snapshots.onTaken(snapshot);
     }
 
     /** A received snapshot is complete, durable and visible. */
     public void onSnapshotReceived(NodeId id, SnapshotInfo snapshot) {
-        living(id, "gets a snapshot").snapshots.onReceived(snapshot);
+        runningView(id, "gets a snapshot").snapshots.onReceived(snapshot);
     }
 
     /** A state machine was restored from a snapshot, at the start or because it was installed. */
     public void onRestored(NodeId id, SnapshotInfo snapshot) {
-        living(id, "is restored").snapshots.onRestored(snapshot);
+        runningView(id, "is restored").snapshots.onRestored(snapshot);
     }
 
     /** A durable state machine continues after this position, which the server's log must confirm (P3). */
     public void onResumed(NodeId id, LogPosition last) {
-        ServerView view = living(id, "resumes");
+        ServerView view = runningView(id, "resumes");
         long index = last.index();
         if (index > committedLog.size() || committedLog.termAt(index) != last.term() || !view.log.hasCommitted(index)) {
             throw new Violation("P3", id + " resumes after " + last + ", which its log does not confirm");
@@ -383,7 +383,7 @@ public final class SafetyOracle {
 
     /** A durable state machine is about to commit what it has applied, which must be durable in the server's log (P1). */
     public void onTransaction(NodeId id) {
-        ServerView view = living(id, "commits a transaction");
+        ServerView view = runningView(id, "commits a transaction");
         if (view.applied > view.store().covered()
                 && !view.store().isWritten(view.applied, committedLog.hashAt(view.applied))) {
             throw new Violation(
@@ -393,7 +393,7 @@ public final class SafetyOracle {
 
     /** Checks a lease read at this index. The lease was checked again after the state machine was read. */
     public void onLeaseRead(NodeId id, long index) {
-        reads.onLeaseRead(living(id, "serves a read"), index);
+        reads.onLeaseRead(runningView(id, "serves a read"), index);
     }
 
     /** A lease read returned or threw at this time of the server's own clock: the lease must not have expired (R3). */
@@ -411,7 +411,7 @@ public final class SafetyOracle {
 
     /** A command, or an entry of a session, was applied. Entries that have no result are skipped. */
     public void onApplied(NodeId id, EntryRun run, long index, byte[] result) {
-        ServerView view = living(id, "applies something");
+        ServerView view = runningView(id, "applies something");
         if (index > view.commitIndex || index > committedLog.size()) {
             throw new Violation("S5", id + " applies " + index + ", which it does not know to be committed");
         }
@@ -434,7 +434,7 @@ public final class SafetyOracle {
 
     /** Checks that the state which a message vouches for is on the sender's disk (D3). */
     public void onSent(Message message) {
-        ServerView view = living(message.from(), "sends something");
+        ServerView view = runningView(message.from(), "sends something");
         message.dispatch(new MessageChecks(view, view(message.to()), committedLog));
         if (message instanceof TimeoutNow) {
             handovers.add(new Handover(message.term(), message.to()));

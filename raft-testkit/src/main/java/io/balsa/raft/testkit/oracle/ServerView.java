@@ -35,7 +35,7 @@ final class ServerView {
             List<long[]> hashes) {
 
         /** Applies the writes to the store. */
-        void reach(StoreView store) {
+        void applyTo(StoreView store) {
             hardState.ifPresent(store::hold);
             if (endsRepair) {
                 store.finishRepair();
@@ -71,7 +71,7 @@ final class ServerView {
     boolean isUp;
     boolean hasLived;
     boolean keepsTombstone; // a new store inherits term and vote
-    boolean isDamaged; // its disk has lost an unknown amount of data
+    boolean isCorrupted; // its disk has lost an unknown amount of data
     // the end of its durable log at startup, including entries lost to corruption
     LogPosition promised = LogPosition.ZERO;
     boolean mayCampaign; // it has a vote, or had one before its last Ready
@@ -119,7 +119,7 @@ final class ServerView {
 
     /** Whether this is the membership in effect. */
     @SuppressWarnings("ReferenceEquality") // an equal membership would only be adopted again
-    boolean goesBy(Membership membership) {
+    boolean usesMembership(Membership membership) {
         return electorate != null && electorate.membership() == membership;
     }
 
@@ -148,7 +148,7 @@ final class ServerView {
     }
 
     /** Records the writes of a Ready. */
-    void wants(Ready ready, List<long[]> hashes) {
+    void recordWrites(Ready ready, List<long[]> hashes) {
         if (ready.mustSync()) {
             requireBoundedBacklog(ready.entries());
             writes.add(new Write(
@@ -189,7 +189,7 @@ final class ServerView {
     }
 
     /** Records a Ready's term and vote, neither of which may go back (D1, D2). */
-    void go(Ready ready) {
+    void adoptTermAndVote(Ready ready) {
         if (ready.term() < term) {
             throw new Violation("D1", id + " went back from term " + term + " to " + ready.term());
         }

@@ -136,8 +136,8 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         if (!Arrays.equals(expected, answer)) {
             throw new Violation(
                     "R4",
-                    words(request) + ", at " + at + ", is answered by " + words(SessionAnswer.decode(answer))
-                            + ", which should be " + words(SessionAnswer.decode(expected)));
+                    describe(request) + ", at " + at + ", is answered by " + describe(SessionAnswer.decode(answer))
+                            + ", which should be " + describe(SessionAnswer.decode(expected)));
         }
     }
 
@@ -254,13 +254,13 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         return ByteBuffer.wrap(copy);
     }
 
-    private static String words(SessionRequest request) {
+    private static String describe(SessionRequest request) {
         return request instanceof SessionRequest.Command command
                 ? "command " + command.sequence() + " of session " + command.session()
                 : request.toString();
     }
 
-    private static String words(SessionAnswer answer) {
+    private static String describe(SessionAnswer answer) {
         return answer instanceof SessionAnswer.Executed executed
                 ? "what " + executed.index() + (executed.repeated() ? " came to" : " comes to")
                 : answer.toString();

@@ -85,7 +85,7 @@ final class StartRules {
         view.term = state.currentTerm();
         view.log.copyFrom(found);
         view.commitIndex = covered();
-        view.isDamaged = false;
+        view.isCorrupted = false;
         view.snapshots.begin(base.index());
         view.mayCampaign = view.hasVote();
         view.isUp = true;
@@ -131,7 +131,7 @@ final class StartRules {
 
     private void checkSnapshot() {
         long before = view.store().covered();
-        if (covered() < before && !view.isDamaged) {
+        if (covered() < before && !view.isCorrupted) {
             throw new Violation("D1", view.id + " had a snapshot of " + before + " and restarts with " + snapshot);
         }
     }
@@ -144,20 +144,20 @@ final class StartRules {
         }
         long synced = store.log.last();
         boolean acknowledgedIsThere = store.hasAcknowledged(found);
-        if (isWhatIsFound(store.log)) {
+        if (matchesRecovered(store.log)) {
             return;
         }
         List<ServerView.Write> writes = new ArrayList<>(view.writes);
         for (ServerView.Write write : writes) {
             if (write.install().isPresent()) {
                 store.install(write.install().get());
-                if (isWhatIsFound(store.log)) {
+                if (matchesRecovered(store.log)) {
                     return;
                 }
             }
             for (int i = 0; i < write.runs().size(); i++) {
                 store.hold(write.runs().get(i), write.hashes().get(i));
-                if (isWhatIsFound(store.log)) {
+                if (matchesRecovered(store.log)) {
                     return;
                 }
             }
@@ -179,10 +179,10 @@ final class StartRules {
      * Whether the recovered state is consistent with this earlier log, allowing for corruption. The store then still
      * counts for the lost entries until it is repaired.
      */
-    private boolean isWhatIsFound(LogMirror held) {
+    private boolean matchesRecovered(LogMirror held) {
         StoreView store = view.store();
-        if (view.isDamaged) {
-            boolean isLeft = isWhatIsLeft(held);
+        if (view.isCorrupted) {
+            boolean isLeft = matchesOlderVersion(held);
             if (isLeft && isUnderRepair()) {
                 store.damaged(promised, held);
             }
@@ -199,7 +199,7 @@ final class StartRules {
      * Whether the recovered log is an older version of this one: entries before the corruption may have been
      * overwritten by records after it. The server did once hold that log, and a leader will overwrite it again.
      */
-    private boolean isWhatIsLeft(LogMirror held) {
+    private boolean matchesOlderVersion(LogMirror held) {
         boolean anew = found.last() == covered() && base.index() == covered();
         boolean beginning = known.has(found.last(), found.lastTerm(), found.hashAt(found.last()));
         return (anew || (beginning && (base.index() <= covered() || view.store().mayBeginAfter(base.index()))))

@@ -141,10 +141,10 @@ final class StoreView {
             }
         }
         promised = LogPosition.ZERO;
-        heal();
+        endRepairIfComplete();
     }
 
-    private void heal() {
+    private void endRepairIfComplete() {
         if (!underRepair || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promised)) {
             return;
         }
@@ -188,7 +188,7 @@ final class StoreView {
     void hold(EntryRun run, long[] hashes) {
         log.append(run, hashes);
         forgetAcknowledged(run.firstIndex() - 1);
-        heal();
+        endRepairIfComplete();
     }
 
     /** Records that a snapshot has durably replaced the log up to its last index. */
@@ -197,7 +197,7 @@ final class StoreView {
         if (!log.hasCommitted(installed.index())) {
             log.beginAfter(installed.index(), MembershipRows.Row.of(installed));
             forgetAcknowledged(installed.index());
-            heal();
+            endRepairIfComplete();
         }
     }
 
@@ -244,7 +244,7 @@ final class StoreView {
         snapshot = foundSnapshot;
         mayDrop(found.base());
         forgetAcknowledged(covered());
-        heal();
+        endRepairIfComplete();
         underRepair = !found.position().isAtLeastAsUpToDateAs(promised);
         promised = underRepair ? promised : LogPosition.ZERO;
     }

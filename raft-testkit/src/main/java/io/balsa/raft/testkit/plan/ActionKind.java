@@ -32,7 +32,7 @@ public enum ActionKind {
     ILLEGAL;
 
     /** Whether it changes the members or the voters. */
-    public boolean isOfMembership() {
+    public boolean changesMembership() {
         return switch (this) {
             case ADD_LEARNER, ADD_VOTER, PROMOTE, DEMOTE, REMOVE, REPLACE, SEVERAL, MOVE, PRIORITIZE -> true;
             default -> false;

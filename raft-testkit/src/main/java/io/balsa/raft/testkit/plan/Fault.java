@@ -76,7 +76,7 @@ public enum Fault {
     }
 
     /** Whether it is a network fault. */
-    public boolean isOfNetwork() {
+    public boolean isNetworkFault() {
         return isPartition() || this == CLOG;
     }
 }

@@ -383,7 +383,7 @@ public record Plan(
             faults.add(all.get(options.nextInt(all.size())));
         }
         if (options.chance(0.1)) {
-            faults.removeIf(Fault::isOfNetwork);
+            faults.removeIf(Fault::isNetworkFault);
         }
         if (options.chance(0.1)) {
             faults.removeIf(Fault::isCrash);
@@ -429,7 +429,7 @@ public record Plan(
                         config.maxBatchBytes(),
                         config.pipelining().maxMessages(),
                         sizes.segmentBytes,
-                        words(config),
+                        describe(config),
                         sizes.paddingBytes,
                         operatorProfile,
                         faults,
@@ -442,7 +442,7 @@ public record Plan(
                         traits.isEmpty() ? "" : "; " + traits);
     }
 
-    private static String words(RaftConfig config) {
+    private static String describe(RaftConfig config) {
         SnapshotConfig snapshots = config.snapshots();
         return "snapshots %s, %d entries kept, chunks of %d B%s%s; syncs of %.1f s, %.1f s to catch up; %sresults compared every %d entries"
                 .formatted(

@@ -156,8 +156,8 @@ public final class ScenarioText {
         }
         List<String> words = List.of(line.split("\\s+", -1));
         switch (words.get(0)) {
-            case "strike" -> scheduled(words);
-            case "errand" -> adminAction(words);
+            case "strike" -> readFault(words);
+            case "errand" -> readAction(words);
             case "step" -> step(words);
             case "fate" -> fate(words);
             default -> option(line);
@@ -178,7 +178,7 @@ public final class ScenarioText {
         }
     }
 
-    private void scheduled(List<String> words) {
+    private void readFault(List<String> words) {
         scheduledFaults.add(new ScheduledFault(
                 Integer.parseInt(words.get(1)),
                 Seconds.nanos(after("at", words)),
@@ -188,7 +188,7 @@ public final class ScenarioText {
                 Long.parseLong(after("chance", words))));
     }
 
-    private void adminAction(List<String> words) {
+    private void readAction(List<String> words) {
         adminActions.add(new AdminAction(
                 Integer.parseInt(words.get(1)),
                 Seconds.nanos(after("at", words)),

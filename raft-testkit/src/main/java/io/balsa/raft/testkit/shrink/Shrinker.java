@@ -117,15 +117,15 @@ public final class Shrinker {
         }
 
         Shrunk run() {
-            say("fails");
+            reportProgress("fails");
             for (int round = 1, before = -1; round <= MAX_ROUNDS && measure() != before && !isSpent(); round++) {
                 before = measure();
-                calm();
+                reduceNetworkFaults();
                 pass("strikes", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
                 pass("errands", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
                 pass("client steps", List.copyOf(best.steps().keySet()), this::withSteps);
-                pass("message faults", troubled(), names -> withFates(ordinary(), names));
-                pass("message delays", ordinary(), names -> withFates(troubled(), names));
+                pass("message faults", faulty(), names -> withFates(ordinary(), names));
+                pass("message delays", ordinary(), names -> withFates(faulty(), names));
                 shorten();
                 simplify();
             }
@@ -140,11 +140,11 @@ public final class Shrinker {
         private <T> void pass(String what, List<T> all, Function<List<T>, Scenario> without) {
             DeltaDebugging.minimize(all, kept -> attempt(without.apply(kept)));
             if (!all.isEmpty()) {
-                say(what);
+                reportProgress(what);
             }
         }
 
-        private void say(String what) {
+        private void reportProgress(String what) {
             progress.accept(what + ": " + best.scheduledFaults().size() + " faults, "
                     + best.adminActions().size() + " admin requests, "
                     + best.steps().size() + " client steps, "
@@ -189,7 +189,7 @@ public final class Shrinker {
         }
 
         /** Finds the mildest network profile and the fewest explicit message fates that still fail. */
-        private void calm() {
+        private void reduceNetworkFaults() {
             if (best.fates().isEmpty()) {
                 return;
             }
@@ -202,21 +202,21 @@ public final class Shrinker {
                     0,
                     0,
                     0);
-            Plan calm = Options.of(best.plan()).with(even).plan();
+            Plan reduceNetworkFaults = Options.of(best.plan()).with(even).plan();
             boolean done = attempt(best.with(fair).withFates(new TreeMap<>()))
-                    || attempt(best.with(calm).withFates(new TreeMap<>()))
-                    || attempt(withFates(troubled(), List.of()).with(fair))
-                    || attempt(withFates(troubled(), List.of()).with(calm))
-                    || attempt(best.with(calm));
-            say(done ? "fewer network faults" : "network faults kept");
+                    || attempt(best.with(reduceNetworkFaults).withFates(new TreeMap<>()))
+                    || attempt(withFates(faulty(), List.of()).with(fair))
+                    || attempt(withFates(faulty(), List.of()).with(reduceNetworkFaults))
+                    || attempt(best.with(reduceNetworkFaults));
+            reportProgress(done ? "fewer network faults" : "network faults kept");
         }
 
-        private List<MessageName> troubled() {
-            return named(this::isDiskFault);
+        private List<MessageName> faulty() {
+            return named(this::isFaulty);
         }
 
         private List<MessageName> ordinary() {
-            return named(fate -> !isDiskFault(fate));
+            return named(fate -> !isFaulty(fate));
         }
 
         private List<MessageName> named(Predicate<Fate> which) {
@@ -229,7 +229,7 @@ public final class Shrinker {
             return names;
         }
 
-        private boolean isDiskFault(Fate fate) {
+        private boolean isFaulty(Fate fate) {
             return fate.lost() || fate.isRepeated() || fate.delayNanos() > networkProfile.mostDelayNanos();
         }
 
@@ -265,7 +265,7 @@ public final class Shrinker {
                     shortest = middle;
                 }
             }
-            say("shorter chaos");
+            reportProgress("shorter chaos");
         }
 
         private Scenario withChaos(long nanos) {
@@ -288,7 +288,7 @@ public final class Shrinker {
                     attempt(best.with(options.with(key, quiet.get(key)).plan()));
                 }
             }
-            say("simpler options");
+            reportProgress("simpler options");
         }
     }
 }

@@ -151,7 +151,7 @@ public final class Sweep {
         if (failure.isEmpty() && isRunTwice(seed)) {
             ClusterRun.Result again = engine.run(seed);
             if (again.hash() != result.hash() || again.events() != result.events()) {
-                failure = Optional.of(failure(result, new Violation("A2", unlike(result, again))));
+                failure = Optional.of(failure(result, new Violation("A2", describeMismatch(result, again))));
             }
         }
         return new SweepTotals.Outcome(Optional.of(result), failure);
@@ -161,7 +161,7 @@ public final class Sweep {
         return new Failure(result.plan(), result.events(), result.simulatedNanos(), violation);
     }
 
-    private static String unlike(ClusterRun.Result one, ClusterRun.Result other) {
+    private static String describeMismatch(ClusterRun.Result one, ClusterRun.Result other) {
         return String.format(
                 "two runs of the same seed differ: hash %016x after %d events, and %016x after %d",
                 one.hash(), one.events(), other.hash(), other.events());

@@ -66,11 +66,11 @@ final class ClientChannel implements SessionChannel {
     /** Ends the process, which receives no further replies. */
     void end() {
         gone = true;
-        hangUp();
+        abandonPending();
     }
 
     /** Abandons all pending requests. */
-    void hangUp() {
+    void abandonPending() {
         List.copyOf(attempts).forEach(this::giveUp);
     }
 
@@ -111,7 +111,7 @@ final class ClientChannel implements SessionChannel {
     }
 
     /** Abandons requests that have been pending for long, and occasionally recent ones. */
-    void losePatience(Call call) {
+    void abandonSlowRequests(Call call) {
         Draws chance = call.chance();
         for (Attempt attempt : List.copyOf(attempts)) {
             if (clock.getAsLong() - attempt.nanos > PATIENCE_NANOS || chance.chance(0.3)) {

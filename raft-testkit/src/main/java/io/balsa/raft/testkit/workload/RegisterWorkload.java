@@ -162,8 +162,8 @@ public final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public void hangUp() {
-        sessionClients.values().forEach(SessionClient::hangUp);
+    public void abandonPending() {
+        sessionClients.values().forEach(SessionClient::abandonPending);
     }
 
     private SessionClient sessionOf(Call call) {

@@ -72,9 +72,9 @@ final class SessionClient {
      */
     boolean take(Call call) {
         Draws chance = call.chance();
-        opening.ifPresent(line -> line.losePatience(call));
+        opening.ifPresent(line -> line.abandonSlowRequests(call));
         held.ifPresent(its -> its.line.moveTo(call));
-        held.ifPresent(its -> its.line.losePatience(call));
+        held.ifPresent(its -> its.line.abandonSlowRequests(call));
         if (held.isEmpty()) {
             return opening.isEmpty() && open(call);
         }
@@ -89,14 +89,14 @@ final class SessionClient {
             die(its, call);
             return false;
         }
-        return careFor(its, call);
+        return maintainSession(its, call);
     }
 
     /** Abandons all pending requests. */
-    void hangUp() {
-        opening.ifPresent(ClientChannel::hangUp);
-        held.ifPresent(its -> its.line.hangUp());
-        left.forEach(ClientChannel::hangUp);
+    void abandonPending() {
+        opening.ifPresent(ClientChannel::abandonPending);
+        held.ifPresent(its -> its.line.abandonPending());
+        left.forEach(ClientChannel::abandonPending);
     }
 
     private void leave(Held its) {
@@ -104,7 +104,7 @@ final class SessionClient {
         left.add(its.line);
     }
 
-    private boolean careFor(Held its, Call call) {
+    private boolean maintainSession(Held its, Call call) {
         Draws chance = call.chance();
         if (!its.open.isEmpty() && chance.chance(0.7)) {
             List<Long> numbers = List.copyOf(its.open.keySet());

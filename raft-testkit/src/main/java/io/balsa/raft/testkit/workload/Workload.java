@@ -15,7 +15,7 @@ public interface Workload {
     void flood(Call call);
 
     /** Abandons pending requests, since a session may still be waiting for a server that it no longer uses. */
-    default void hangUp() {}
+    default void abandonPending() {}
 
     /** The state of a machine, to compare it with that of another which has applied the same commands. */
     Object stateOf(StateMachine machine);

@@ -140,7 +140,7 @@ final class BusyEpisodes {
             if (!host.isUp()) {
                 host.start();
             } else if (draws.chance(faultRate)) {
-                scheduled(host, group);
+                injectFault(host, group);
             } else {
                 for (int burst = 1 + draws.nextInt(4); burst > 0; burst--) {
                     host.replica(group).ifPresent(draws.chance(0.7) ? group::startWrite : group::startRead);
@@ -150,7 +150,7 @@ final class BusyEpisodes {
         }
     }
 
-    private void scheduled(SimulatedHost host, SimulatedGroup group) {
+    private void injectFault(SimulatedHost host, SimulatedGroup group) {
         switch (draws.nextInt(17)) {
             case 0 -> host.crash();
             case 1, 2 -> host.faults.cutPowerAfter((int) draws.logUniform(1, 60));

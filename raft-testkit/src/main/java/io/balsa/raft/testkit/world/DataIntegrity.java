@@ -57,13 +57,13 @@ final class DataIntegrity {
     }
 
     /** Whether a server lost data and has not restarted since. */
-    boolean isDamaged(SimulatedServer server) {
+    boolean isCorrupted(SimulatedServer server) {
         return damaged.get(server.number());
     }
 
     /** Whether a server lost durable data that has not been repaired. */
     boolean hasUnrepairedLoss(SimulatedServer server) {
-        return isDamaged(server) || underRepair.test(server.id());
+        return isCorrupted(server) || underRepair.test(server.id());
     }
 
     boolean hasEverLostData(SimulatedServer server) {

@@ -27,7 +27,7 @@ final class FailureCauses {
     }
 
     /** Whether the storage caused this failure. */
-    static boolean isOfDisk(Throwable cause) {
+    static boolean isStorageFailure(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof StorageException) {
                 return true;

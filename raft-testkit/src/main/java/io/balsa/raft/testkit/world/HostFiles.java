@@ -71,12 +71,12 @@ final class HostFiles {
     private void expectLogLoss() {
         host.cluster.groups.stream()
                 .filter(group -> group.hosts.contains(host))
-                .forEach(group -> group.oracle.onDamaged(host.member.id()));
+                .forEach(group -> group.oracle.onCorrupted(host.member.id()));
     }
 
     /** Flips a bit of a group's newest snapshot, also while the host runs. */
     void flipSnapshotBit(SimulatedGroup group) {
-        group.oracle.onDamaged(host.member.id());
+        group.oracle.onCorrupted(host.member.id());
         Disk directory = disk.directory("group-" + group.id);
         List<String> snapshots = list(directory, ".snap");
         flip(directory, snapshots.get(snapshots.size() - 1), draws::nextLong);

@@ -37,7 +37,7 @@ final class IllegalRequests {
      * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the
      * loss.
      */
-    static Optional<Request> letGo(RaftStatus leader, long term, Notice.StoreLost lost) {
+    static Optional<Request> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
         Membership now = leader.membership();
         NodeId self = leader.identity().node();
         boolean isKnown = leader.term() == term && now.storeOf(lost.peer()) == lost.knownStoreId();
@@ -77,7 +77,7 @@ final class IllegalRequests {
                 yield refused(
                         "add " + voter + " once more", change.addVoter(again), status, ChangeRefusal.ALREADY_A_MEMBER);
             }
-            case 2 -> atAnothersPlace(status, voter);
+            case 2 -> withAddressInUse(status, voter);
             case 3 -> refused("promote a non-member", change.promote(nobody), status, ChangeRefusal.NOT_A_MEMBER);
             case 4 -> refused("promote a voter", change.promote(voter), status, ChangeRefusal.ALREADY_A_VOTER);
             case 5 -> refused("remove a non-member", change.remove(nobody), status, ChangeRefusal.NOT_A_MEMBER);
@@ -116,7 +116,7 @@ final class IllegalRequests {
         return SimulatedNetwork.address((int) id.value(), adminAction.number() * 10 + 9);
     }
 
-    private List<Request> atAnothersPlace(RaftStatus status, NodeId another) {
+    private List<Request> withAddressInUse(RaftStatus status, NodeId another) {
         Membership now = status.membership();
         String taken = now.member(another).orElseThrow().address();
         for (SimulatedServer server : servers) {

@@ -157,7 +157,7 @@ final class LifecycleCluster {
         if (instance != null) {
             world.log("operator", () -> "kills node " + id);
             instance.agents.kill();
-            network.unplug(id);
+            network.disconnect(id);
             instance.store.disk.crash(SimulatedDisk.Crash.LOSE_ALL, draws);
         }
     }

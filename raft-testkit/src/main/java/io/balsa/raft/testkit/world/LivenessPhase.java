@@ -53,12 +53,12 @@ final class LivenessPhase {
     void run() {
         run.coverage().count(Counter.LIVENESS_RUN);
         run.clients().forEach(SimulatedClient::beginLivenessPhase);
-        switchBack();
+        restoreSettings();
         if (!chooseCore()) {
             run.coverage().count(Counter.LIVENESS_INCONCLUSIVE);
             return;
         }
-        leaveAlone();
+        isolateCore();
         run.clients().forEach(client -> client.turnTo(core));
         elect();
         serve();
@@ -75,7 +75,7 @@ final class LivenessPhase {
         MinorityRules minority = new MinorityRules(run, boundNanos);
         minority.checkOnCleanHealth();
         agree(() -> membersOf(supervisor.startable()), "everybody");
-        answerAll();
+        requireAllAnswered();
         if (draws.chance(0.2)) {
             stayDespiteDisruptiveServer();
             run.network().endFaults();
@@ -85,7 +85,7 @@ final class LivenessPhase {
     }
 
     /** Restores the settings that the operator changed. */
-    private void switchBack() {
+    private void restoreSettings() {
         for (SimulatedServer server : run.servers()) {
             server.node().ifPresent(node -> {
                 RaftConfig config = run.plan().config();
@@ -141,7 +141,7 @@ final class LivenessPhase {
      * Stops the servers outside the core, or lets them send but not receive. In the latter case a leader steps down
      * only with CheckQuorum.
      */
-    private void leaveAlone() {
+    private void isolateCore() {
         boolean deaf = mayKeepSending();
         Cut cut = new Cut(deaf ? Fault.DEAFNESS : Fault.SPLIT, core.get(0));
         for (SimulatedServer server : run.servers()) {
@@ -166,7 +166,7 @@ final class LivenessPhase {
                         "recovery",
                         () -> "the core is " + core + "; possible are "
                                 + run.tracker().possible().stream()
-                                        .map(TraceWriter::words)
+                                        .map(TraceWriter::describe)
                                         .toList());
     }
 
@@ -210,7 +210,7 @@ final class LivenessPhase {
     private void agree(Supplier<List<SimulatedServer>> all, String who) {
         run.clients().forEach(SimulatedClient::stop);
         boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
-        require("L3", agreed, who + " does not converge, " + standing(all.get()));
+        require("L3", agreed, who + " does not converge, " + describeProgress(all.get()));
         require("L5", !run.tracker().committed().isJoint(), "a joint membership is not left");
         Object state = null;
         for (SimulatedServer server : all.get()) {
@@ -224,7 +224,7 @@ final class LivenessPhase {
         run.clients().forEach(SimulatedClient::start);
     }
 
-    private String standing(List<SimulatedServer> all) {
+    private String describeProgress(List<SimulatedServer> all) {
         return "with " + run.oracle().committed() + " committed: "
                 + all.stream()
                         .map(server -> server + " "
@@ -308,14 +308,14 @@ final class LivenessPhase {
      * Checks that every request to a running node has completed, now that the servers have converged. Removed servers
      * are exempt, because they never learn the outcome.
      */
-    private void answerAll() {
+    private void requireAllAnswered() {
         run.clients().forEach(SimulatedClient::stop);
         List<SimulatedServer> all = membersOf(supervisor.startable());
         BooleanSupplier allAnswered =
                 () -> run.clients().stream().noneMatch(client -> client.isWaitingFor(membersOf(all)));
         boolean answered = run.passUntil(allAnswered, boundNanos);
         if (!answered) {
-            run.workload().hangUp(); // a session's answer may have to come from another server, which is gone
+            run.workload().abandonPending(); // a session's answer may have to come from another server, which is gone
             answered = run.passUntil(allAnswered, boundNanos);
         }
         require("A1", answered, "a client request never completes");
@@ -342,7 +342,7 @@ final class LivenessPhase {
             return;
         }
         SimulatedServer deaf = others.get(draws.nextInt(others.size()));
-        if (!canDoWithout(deaf)) {
+        if (!canProgressWithout(deaf)) {
             return;
         }
         Cut cut = new Cut(Fault.DEAFNESS, deaf);
@@ -354,7 +354,7 @@ final class LivenessPhase {
         stayStable(leader.get());
     }
 
-    private boolean canDoWithout(SimulatedServer server) {
+    private boolean canProgressWithout(SimulatedServer server) {
         return integrity.isQuorum(
                 run.tracker().committed(), other -> !other.equals(server) && !integrity.cannotStart(other));
     }

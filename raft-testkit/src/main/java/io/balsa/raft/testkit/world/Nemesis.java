@@ -70,7 +70,7 @@ final class Nemesis {
 
     void begin(List<ScheduledFault> planned) {
         for (ScheduledFault scheduled : planned) {
-            world.in(scheduled.atNanos() - world.nowNanos(), () -> scheduled(scheduled));
+            world.in(scheduled.atNanos() - world.nowNanos(), () -> inject(scheduled));
         }
     }
 
@@ -102,7 +102,7 @@ final class Nemesis {
         }
     }
 
-    private void scheduled(ScheduledFault scheduled) {
+    private void inject(ScheduledFault scheduled) {
         if (ended) {
             return;
         }
@@ -207,7 +207,7 @@ final class Nemesis {
             Optional<Membership> membership = leader.membership();
             world.in(2 * plan.electionTimeoutMaxNanos(), () -> {
                 boolean leads = leader.leads() && leader.term() == term && !leader.hasPausedSince(struck);
-                if (leads && network.isThere(cut) && leader.membership().equals(membership)) {
+                if (leads && network.isActive(cut) && leader.membership().equals(membership)) {
                     throw new Violation("L7", leader + " receives no messages, and still leads term " + term);
                 }
             });

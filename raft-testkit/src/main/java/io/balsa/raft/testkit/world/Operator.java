@@ -140,14 +140,14 @@ final class Operator {
             AdminAction adminAction = illegal.get();
             long term = leader.term();
             Draws chance = new Draws(adminAction.chance() + world.nowNanos());
-            world.in(chance.logUniform(1_000, SECOND / 20), () -> letGo(adminAction, leader, term, lost));
+            world.in(chance.logUniform(1_000, SECOND / 20), () -> removeIntactVoters(adminAction, leader, term, lost));
         }
     }
 
-    private void letGo(AdminAction adminAction, SimulatedServer leader, long term, Notice.StoreLost lost) {
+    private void removeIntactVoters(AdminAction adminAction, SimulatedServer leader, long term, Notice.StoreLost lost) {
         if (leader.node().isPresent() && !ended) {
             RaftNode node = leader.node().get();
-            Optional<Request> request = IllegalRequests.letGo(node.status(), term, lost);
+            Optional<Request> request = IllegalRequests.removeIntactVoters(node.status(), term, lost);
             request.ifPresent(illegalOne -> ask(adminAction, illegalOne, leader, node));
         }
     }
@@ -266,14 +266,15 @@ final class Operator {
             if (chance.chance(0.3)) {
                 nemesis.isolate(asked, away); // before the change is replicated
             } else {
-                scheduled(adminAction, asked, soon, () -> nemesis.isolate(asked, away));
+                injectInJointPhase(adminAction, asked, soon, () -> nemesis.isolate(asked, away));
             }
         } else if (moment == Trigger.THEN_CRASH) {
-            scheduled(adminAction, asked, soon, () -> nemesis.crash(asked, away / 2, chance));
+            injectInJointPhase(adminAction, asked, soon, () -> nemesis.crash(asked, away / 2, chance));
         }
     }
 
-    private void scheduled(AdminAction adminAction, SimulatedServer asked, long soonNanos, Runnable jointFault) {
+    private void injectInJointPhase(
+            AdminAction adminAction, SimulatedServer asked, long soonNanos, Runnable jointFault) {
         if (mayBeJoint(adminAction) && new Draws(adminAction.chance()).chance(0.7)) {
             await(asked, false, soonNanos, jointFault);
         } else {

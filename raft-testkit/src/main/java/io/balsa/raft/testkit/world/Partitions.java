@@ -69,7 +69,7 @@ final class Partitions {
 
     /** Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue. */
     private void hold(Cut cut, long nanos) {
-        if (network.isFair()) {
+        if (network.isFaultFree()) {
             return;
         }
         network.cut(cut);

@@ -112,7 +112,7 @@ final class Requests {
                     chance);
         }
         Optional<Membership> target = intended.target();
-        if (words.isEmpty() || target.isEmpty() || !canGetOnWith(target.get())) {
+        if (words.isEmpty() || target.isEmpty() || !canProgressWith(target.get())) {
             return Optional.empty();
         }
         SortedSet<NodeId> going = new TreeSet<>(status.membership().members().keySet());
@@ -146,7 +146,7 @@ final class Requests {
         return Optional.empty();
     }
 
-    private boolean canGetOnWith(Membership target) {
+    private boolean canProgressWith(Membership target) {
         return supervisor.integrity().canBecome(target);
     }
 

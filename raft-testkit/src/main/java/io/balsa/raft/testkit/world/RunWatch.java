@@ -145,8 +145,8 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     }
 
     @Override
-    public void onDamaged(SimulatedServer server) {
-        oracle.onDamaged(server.id());
+    public void onCorrupted(SimulatedServer server) {
+        oracle.onCorrupted(server.id());
     }
 
     @Override

@@ -160,7 +160,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
                 || cutsAtWrite(operation, file)
                 || cutsPublication(operation, file)) {
             powerless = true;
-            betweenWrites = wroteHardState && isOfLog(file);
+            betweenWrites = wroteHardState && isLogCorruption(file);
             throw new SimulatedDisk.PowerCut(draws.nextDouble());
         }
         boolean sync = operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY;
@@ -189,16 +189,16 @@ final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     private boolean cutsAtWrite(Operation operation, String file) {
-        boolean in = operation == Operation.WRITE && (isOfLog(file) ? cutsInLog : cutsInHardState);
+        boolean in = operation == Operation.WRITE && (isLogCorruption(file) ? cutsInLog : cutsInHardState);
         cutsInHardState &= !in;
         cutsInLog &= !in;
-        boolean after = cutsAfterHardState && wroteHardState && isOfLog(file) && operation == Operation.WRITE;
-        wroteHardState = (operation == Operation.WRITE && !after) ? !isOfLog(file) : wroteHardState;
+        boolean after = cutsAfterHardState && wroteHardState && isLogCorruption(file) && operation == Operation.WRITE;
+        wroteHardState = (operation == Operation.WRITE && !after) ? !isLogCorruption(file) : wroteHardState;
         cutsAfterHardState &= !after;
         return in || after;
     }
 
-    private static boolean isOfLog(String file) {
+    private static boolean isLogCorruption(String file) {
         return file.startsWith("log-");
     }
 

@@ -36,7 +36,7 @@ final class ServerSupervisor {
     private Runnable onCrash = () -> {};
     private IntConsumer onEnd = server -> {};
     private int crashes;
-    private boolean endFaults;
+    private boolean faultsEnded;
 
     ServerSupervisor(
             World world,
@@ -91,7 +91,7 @@ final class ServerSupervisor {
 
     /** Stops injecting crashes. */
     void endFaults() {
-        endFaults = true;
+        faultsEnded = true;
         for (SimulatedServer server : servers) {
             server.diskFaults().endFaults();
             server.diskFaults().failReception(false);
@@ -166,7 +166,7 @@ final class ServerSupervisor {
 
     /** Handles a node that stopped itself on a failure, as it should: it is restarted after a delay. */
     void onFailed(SimulatedServer victim, Throwable cause) {
-        if (!FailureCauses.isOfDisk(cause) || !victim.diskFaults().hasHit()) {
+        if (!FailureCauses.isStorageFailure(cause) || !victim.diskFaults().hasHit()) {
             violation = Optional.of(FailureCauses.violationIn(cause)
                     .orElseGet(() -> new Violation("A1", victim + " has stopped by itself: " + cause, cause)));
             return;
@@ -228,11 +228,11 @@ final class ServerSupervisor {
         if (server.isUp() || integrity.cannotStart(server)) {
             return;
         }
-        if (!endFaults && again.get(server.number())) {
+        if (!faultsEnded && again.get(server.number())) {
             again.clear(server.number());
             server.diskFaults().cutPowerAfter(1 + draws.nextInt(30)); // possibly during recovery
         }
-        if (!endFaults) {
+        if (!faultsEnded) {
             server.database().injectFaults();
         }
         Optional<SimulatedServer.Refusal> refusal = server.start();
@@ -247,12 +247,12 @@ final class ServerSupervisor {
             integrity.started(server);
             return;
         }
-        if (!integrity.isDamaged(server)) {
+        if (!integrity.isCorrupted(server)) {
             throw new Violation("D7", server + " cannot start: " + refusal.get().reason());
         }
         world.log(server, () -> "refuses to start: " + refusal.get().reason());
         coverage.count(Counter.BIT_ROT_DETECTED);
-        coverage.count(Counter.CRC_FAILURES_REFUSED, refusal.get().isOfLog() ? 1 : 0);
+        coverage.count(Counter.CRC_FAILURES_REFUSED, refusal.get().isLogCorruption() ? 1 : 0);
         integrity.onStartRefused(server);
     }
 

@@ -45,7 +45,7 @@ interface ServerWatcher {
     void onLeaseRead(SimulatedServer server, long index);
 
     /** The server is about to start after losing durable data. */
-    void onDamaged(SimulatedServer server);
+    void onCorrupted(SimulatedServer server);
 
     /** A snapshot of the server's own state machine is on disk. */
     void onSnapshotTaken(SimulatedServer server, SnapshotInfo snapshot);

@@ -100,7 +100,7 @@ final class SimulatedClient {
 
     private void take(long mine, ClientStep step) {
         if (stopped || step.server() < 1) {
-            goOn(mine);
+            finishStep(mine);
             return;
         }
         Draws chance = new Draws(step.chance());
@@ -108,17 +108,17 @@ final class SimulatedClient {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (node.isEmpty() || machine.isEmpty()) {
-            goOn(mine);
+            finishStep(mine);
             return;
         }
         // The server may crash and never reply, so continue after a timeout.
-        world.in(PATIENCE_NANOS, () -> goOn(mine));
+        world.in(PATIENCE_NANOS, () -> finishStep(mine));
         Unanswered question = new Unanswered(server, node.get());
         unanswered.removeIf(earlier -> !earlier.isDue());
         unanswered.add(question);
         workload.operate(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {
             unanswered.remove(question);
-            goOn(mine);
+            finishStep(mine);
         }));
     }
 
@@ -136,7 +136,7 @@ final class SimulatedClient {
         return asked.get(drawn % asked.size());
     }
 
-    private void goOn(long mine) {
+    private void finishStep(long mine) {
         if (finished < mine) {
             finished = mine;
             working = false;

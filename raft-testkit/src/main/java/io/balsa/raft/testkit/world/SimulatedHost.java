@@ -215,7 +215,7 @@ final class SimulatedHost implements WorldScheduler.Host {
         threads = new WorldScheduler(cluster.world, this);
         listeners.kill();
         listeners = new ListenerThreads(this, draws);
-        cluster.network.unplug(number);
+        cluster.network.disconnect(number);
         replicas.keySet().forEach(group -> cluster.groups.get(group - 1).oracle.onCrash(member.id()));
         replicas.clear();
         runtime = null;
@@ -286,7 +286,7 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     void onFailure(Object where, Throwable cause) {
         boolean injected = (faults.isPowerless() || faults.hasHit())
-                && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isOfDisk(cause));
+                && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isStorageFailure(cause));
         if (!injected) {
             cluster.fail(where, cause);
         }

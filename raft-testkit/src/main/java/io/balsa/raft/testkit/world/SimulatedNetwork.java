@@ -144,7 +144,7 @@ final class SimulatedNetwork {
     }
 
     /** Whether this cut is still in effect. */
-    boolean isThere(Cut cut) {
+    boolean isActive(Cut cut) {
         return cuts.contains(cut);
     }
 
@@ -172,7 +172,7 @@ final class SimulatedNetwork {
     }
 
     /** Whether the network's faults have ended. */
-    boolean isFair() {
+    boolean isFaultFree() {
         return fair;
     }
 
@@ -182,7 +182,7 @@ final class SimulatedNetwork {
     }
 
     /** Stops delivering to this server's current process. */
-    void unplug(int server) {
+    void disconnect(int server) {
         ends[server] = null;
     }
 

@@ -51,7 +51,7 @@ final class SimulatedServer {
         }
 
         /** Whether the cause is a corrupt log. */
-        boolean isOfLog() {
+        boolean isLogCorruption() {
             return cause instanceof CorruptionException damage && damage.index() > 0;
         }
     }
@@ -174,7 +174,7 @@ final class SimulatedServer {
 
     /** Corrupts durable data on its disk. */
     void rot(Draws chance) {
-        setup.watcher.onDamaged(this);
+        setup.watcher.onCorrupted(this);
         disk.rotWritten(chance);
     }
 
@@ -419,7 +419,7 @@ final class SimulatedServer {
         if (running != null) {
             running.kill();
         }
-        setup.network.unplug(number);
+        setup.network.disconnect(number);
         if (node != null) {
             setup.watcher.onGone(this);
         }
@@ -466,7 +466,7 @@ final class SimulatedServer {
         syncStallNanos = 0;
         WorldScheduler running = agents;
         if (running != null) {
-            running.goOn();
+            running.resume();
         }
     }
 

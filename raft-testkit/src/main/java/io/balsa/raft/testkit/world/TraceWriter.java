@@ -41,13 +41,14 @@ final class TraceWriter {
         }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.RoleChanged change) {
-                world.log(server, () -> words(change));
+                world.log(server, () -> describe(change));
             } else if (notice instanceof Notice.ReadFailed failed) {
                 world.log(server, () -> "cannot serve a read: " + failed.reason());
             } else if (notice instanceof Notice.MembershipChanged change) {
                 world.log(
                         server,
-                        () -> "has the membership " + words(change.membership()) + " from " + change.index() + " on");
+                        () -> "has the membership " + describe(change.membership()) + " from " + change.index()
+                                + " on");
             } else if (notice instanceof Notice.StoreLost lost) {
                 world.log(server, () -> "finds that " + lost.peer() + " has another store");
             }
@@ -64,13 +65,13 @@ final class TraceWriter {
     }
 
     /** Formats the parts of a membership that affect quorums. */
-    static String words(Membership membership) {
+    static String describe(Membership membership) {
         return membership.voters()
                 + (membership.isJoint() ? " instead of " + membership.outgoingVoters() : "")
                 + (membership.learners().isEmpty() ? "" : ", learners " + membership.learners());
     }
 
-    private static String words(Notice.RoleChanged change) {
+    private static String describe(Notice.RoleChanged change) {
         String inTerm = " in term " + change.term();
         return switch (change.role()) {
             case LEADER -> "LEADS" + inTerm;

@@ -48,12 +48,12 @@ final class WorldScheduler implements AgentScheduler {
     /** Stops all agents, because the process has ended. */
     void kill() {
         dead = true;
-        agents.forEach(Running::callOff);
+        agents.forEach(Running::cancelPending);
     }
 
     /** Ends a pause and starts the overdue cycles. */
-    void goOn() {
-        agents.forEach(Running::goOn);
+    void resume() {
+        agents.forEach(Running::resume);
     }
 
     @Override
@@ -86,14 +86,14 @@ final class WorldScheduler implements AgentScheduler {
             }
         }
 
-        private void goOn() {
+        private void resume() {
             if (late && cycle != null) {
                 cycle.cancel();
                 cycle = world.in(0, this::run);
             }
         }
 
-        private void callOff() {
+        private void cancelPending() {
             if (cycle != null) {
                 cycle.cancel();
                 cycle = null;
@@ -176,7 +176,7 @@ final class WorldScheduler implements AgentScheduler {
         private void fail(Throwable failure) {
             if (!dead) {
                 stopped = true;
-                callOff();
+                cancelPending();
                 onFailure.onFailure(agent, failure);
                 agent.onStop();
             }
@@ -188,7 +188,7 @@ final class WorldScheduler implements AgentScheduler {
                 return;
             }
             stopped = true;
-            callOff();
+            cancelPending();
             try {
                 agent.doWork();
             } catch (RuntimeException | AssertionError e) {

@@ -54,7 +54,7 @@ class StorageConformanceTest {
         return promisesOf(SIMULATED);
     }
 
-    static Stream<StorageBug> mistakes() {
+    static Stream<StorageBug> bugs() {
         return Stream.of(
                         OpenBugs.ALL,
                         LogBugs.ALL,
@@ -67,7 +67,7 @@ class StorageConformanceTest {
     }
 
     @ParameterizedTest
-    @MethodSource("mistakes")
+    @MethodSource("bugs")
     @DisplayName("detects a bug for each promise, and names the broken promise")
     void findsTheBug(StorageBug bug) {
         StoragePromise promise = promise(bug.promise());
@@ -92,7 +92,7 @@ class StorageConformanceTest {
                 StorageConformance.promises().stream().map(StoragePromise::name).toList();
 
         assertThat(promises).doesNotHaveDuplicates();
-        assertThat(mistakes().map(StorageBug::promise)).containsExactlyInAnyOrderElementsOf(promises);
+        assertThat(bugs().map(StorageBug::promise)).containsExactlyInAnyOrderElementsOf(promises);
     }
 
     @Test
@@ -121,8 +121,7 @@ class StorageConformanceTest {
     void runsAsAWhole() {
         StorageConformance.assertKept(MemoryUnderTest.CORRECT);
 
-        StorageBug bug = mistakes()
-                .filter(m -> m.promise().equals("term-and-vote-are-kept"))
+        StorageBug bug = bugs().filter(m -> m.promise().equals("term-and-vote-are-kept"))
                 .findFirst()
                 .orElseThrow();
         assertThatThrownBy(() -> StorageConformance.assertKept(bug.storage()))

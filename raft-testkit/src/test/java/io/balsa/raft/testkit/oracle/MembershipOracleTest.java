@@ -91,7 +91,7 @@ class MembershipOracleTest {
                     "M1",
                     () -> stage.step(N1)
                             .appends(change(2, 1, FOUR))
-                            .goesBy(stage.initialMembership)
+                            .usesMembership(stage.initialMembership)
                             .unsynced());
         }
 
@@ -105,7 +105,7 @@ class MembershipOracleTest {
                     () -> stage.step(N2)
                             .term(2)
                             .appends(entry(2, 2, "y"))
-                            .goesBy(FOUR)
+                            .usesMembership(FOUR)
                             .unsynced());
         }
 

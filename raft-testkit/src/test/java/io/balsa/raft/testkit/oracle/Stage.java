@@ -256,7 +256,7 @@ final class Stage {
             return this;
         }
 
-        Step goesBy(Membership membership) {
+        Step usesMembership(Membership membership) {
             claimed = Optional.of(membership);
             return this;
         }
