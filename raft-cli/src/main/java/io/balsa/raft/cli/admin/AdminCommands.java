@@ -140,7 +140,17 @@ public final class AdminCommands {
 
         @Override
         public Integer call() {
-            return change(admin -> admin.replace(oldId, id, address));
+            return change(admin -> {
+                JsonNode answer = admin.replace(oldId, id, address);
+                if (!answer.path("changed")
+                        .asBoolean(true)) { // former members are not stored, so a typo looks the same
+                    spec.commandLine()
+                            .getErr()
+                            .println(spec.root().name() + ": server " + id + " already votes, and server " + oldId
+                                    + " is not a member; if you meant another one, 'remove' it");
+                }
+                return answer;
+            });
         }
     }
 

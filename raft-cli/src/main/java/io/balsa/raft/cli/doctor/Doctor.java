@@ -210,8 +210,9 @@ public final class Doctor {
             List<ServerReport.BrokenLink> links = reports.stream()
                     .flatMap(from -> Stream.ofNullable(from.broken().get(to.id())))
                     .toList();
+            boolean onlyOldLinks = links.stream().allMatch(ServerReport.BrokenLink::connected);
             if (!links.isEmpty()
-                    && to.leader().isEmpty()
+                    && (to.leader().isEmpty() || onlyOldLinks)
                     && links.stream().allMatch(ServerReport.BrokenLink::neverWorked)) {
                 return found(
                         Finding.WRONG_ADDRESS,

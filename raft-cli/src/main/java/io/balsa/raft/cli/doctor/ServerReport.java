@@ -35,11 +35,12 @@ record ServerReport(
     record Host(boolean live) {}
 
     /**
-     * A link that is down. Older releases report only the reason.
+     * A link that is down, or will be once it has to reconnect. Older releases report only the reason.
      *
      * @param neverWorked whether no connection to that address has ever been opened
+     * @param connected whether a connection to a former address is still open
      */
-    record BrokenLink(String reason, String address, boolean neverWorked) {}
+    record BrokenLink(String reason, String address, boolean neverWorked, boolean connected) {}
 
     static ServerReport of(JsonNode json) {
         Set<Long> voters = new HashSet<>();
@@ -65,13 +66,15 @@ record ServerReport(
         Map<Long, BrokenLink> broken = new TreeMap<>();
         for (JsonNode link : json.path("links")) {
             String problem = link.path("problem").asString("");
-            if (!link.path("state").asString("").equals("connected") && !problem.isEmpty()) {
+            boolean connected = link.path("state").asString("").equals("connected");
+            if (!problem.isEmpty()) {
                 broken.put(
                         link.path("peer").asLong(),
                         new BrokenLink(
                                 problem,
                                 link.path("address").asString("its address"),
-                                link.path("connections").asLong(1) == 0));
+                                connected || link.path("connections").asLong(1) == 0,
+                                connected));
             }
         }
         JsonNode leader = json.path("leaderId");

@@ -56,6 +56,19 @@ public final class GroupCommands {
         return ids;
     }
 
+    /** A replica that is already deleted counts as done, so that an interrupted command can be repeated. */
+    private static Step unlessDeleted(Step deletion) {
+        return group -> {
+            try {
+                deletion.run(group);
+            } catch (HttpCallException e) {
+                if (e.status() != 410) {
+                    throw e;
+                }
+            }
+        };
+    }
+
     /** What a command does to one group. */
     interface Step {
         void run(int group) throws CommandFailure;
@@ -169,7 +182,7 @@ public final class GroupCommands {
 
         @Override
         Step prepare(Hosts hosts) throws CommandFailure {
-            return hosts.require(host)::delete;
+            return unlessDeleted(hosts.require(host)::delete);
         }
     }
 
@@ -195,11 +208,17 @@ public final class GroupCommands {
                 throw new CommandFailure(
                         ExitCode.USAGE, "this deletes data for good: give either --host or --all-hosts, and --yes");
             }
-            return host == null ? group -> destroyAll(hosts, group) : hosts.require(host)::destroy;
+            return host == null ? group -> destroyAll(hosts, group) : unlessDeleted(hosts.require(host)::destroy);
         }
 
         /** A member that is down would keep a replica, and no other host would remember it. */
         private static void destroyAll(Hosts hosts, int group) throws CommandFailure {
+            List<Replica> reports = hosts.ask(group);
+            if (reports.stream().noneMatch(Replica::isStored)
+                    && reports.stream().anyMatch(Replica::isDeleted)
+                    && hosts.errors().isEmpty()) {
+                return;
+            }
             List<Replica> replicas = hosts.replicas(group);
             for (long member : Collections.max(replicas, Replica.FRESHNESS).memberIds()) {
                 hosts.require(member);

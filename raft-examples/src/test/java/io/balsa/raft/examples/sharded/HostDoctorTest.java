@@ -69,6 +69,20 @@ class HostDoctorTest {
     }
 
     @Test
+    void findsAMistypedAddressBehindOpenConnections() {
+        cluster.start(1, 2, 3, 4);
+        cluster.create(1, 1, 2, 3);
+        cluster.stop(4);
+
+        cluster.balsa(0, "readdress --group 0 2 " + cluster.peer(4));
+
+        cluster.eventually(24, "doctor", "still connected at its former address");
+        cluster.eventually(25, "doctor --may-stop 3", "no working link");
+        cluster.balsa(0, "readdress --group 0 2 " + cluster.peer(2));
+        cluster.eventually(0, "doctor", "HEALTHY");
+    }
+
+    @Test
     void tellsAWrongAddressFromAPartition() {
         cluster.start(1, 2, 3);
         cluster.create(1, 1);

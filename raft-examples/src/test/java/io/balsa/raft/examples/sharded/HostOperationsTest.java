@@ -10,6 +10,11 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RemoteGroup;
 import io.balsa.raft.remote.RequestRejectedException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,11 +99,14 @@ class HostOperationsTest {
                 "transfer --group",
                 "snapshot --group",
                 "group restart --host 1",
-                "group delete --host 1",
-                "group join --host 2",
-                "group destroy --all-hosts --yes")) {
+                "group join --host 2")) {
             assertThat(cluster.balsa(1, command + " 0", 1, 2)).contains("group 0", "has no replica");
             assertThat(cluster.balsa(1, command + " 6", 1, 2)).contains("group 6", "was deleted");
+        }
+        for (String deletion :
+                List.of("group delete --host 1", "group destroy --host 1 --yes", "group destroy --all-hosts --yes")) {
+            assertThat(cluster.balsa(1, deletion + " 0", 1, 2)).contains("group 0", "has no replica");
+            cluster.balsa(0, deletion + " 6", 1, 2);
         }
         try (RaftClient client = RaftClient.of(ShardServer.CLUSTER, cluster.url(1), cluster.url(2))) {
             assertThatThrownBy(client.group(0).propose(new byte[1])::join)
@@ -151,6 +159,28 @@ class HostOperationsTest {
 
             assertThat(read(client.group(7))).isEqualTo("b");
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aRemovedLeaderPassesChangesOnAndARestartEndsTheLiveStream() throws Exception {
+        cluster.start(1, 2, 3);
+        cluster.create(1, 1, 2, 3);
+        int leader = (int) cluster.host(1).group(0).awaitLeader().join().id().value();
+        int other = leader % 3 + 1;
+        cluster.eventually(0, "doctor", "HEALTHY: all 3", leader);
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.url(other) + "/ui/stream?group=0"))
+                .build();
+        InputStream stream = HttpClient.newHttpClient()
+                .send(request, BodyHandlers.ofInputStream())
+                .body();
+
+        cluster.balsa(0, "remove --group 0 " + leader, leader);
+        String repeated = cluster.balsa(0, "remove --group 0 " + leader, leader);
+        cluster.balsa(0, "group restart 0 --host " + other);
+
+        assertThat(repeated).contains("already done");
+        await().atMost(PATIENCE).until(() -> stream.readAllBytes().length > 0);
     }
 
     private void inspectsWithoutWaking() {

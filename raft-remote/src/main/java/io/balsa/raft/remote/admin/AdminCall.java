@@ -5,6 +5,7 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -25,11 +26,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -288,9 +291,10 @@ final class AdminCall {
         if (cause instanceof NotLeaderException notLeader) {
             String query = request.exchange().rawQuery();
             String target = request.path() + (query.isEmpty() ? "" : "?" + query);
+            Response redirect = toMember(notLeader, target)
+                    .orElseGet(() -> addresses.toLeader(node.identity().node(), notLeader, target));
             // Behind a load balancer, only a new connection gets the caller another node.
-            return ClusterIdentity.mark(addresses.toLeader(node.identity().node(), notLeader, target), node)
-                    .with("Connection", "close");
+            return ClusterIdentity.mark(redirect, node).with("Connection", "close");
         }
         if (cause instanceof RaftException failure && failure.outcome() == Outcome.NOT_APPLIED) {
             return Response.error(503, String.valueOf(failure.getMessage()));
@@ -299,5 +303,21 @@ final class AdminCall {
             log.warn("Admin request failed unexpectedly", cause);
         }
         return Reply.outcomeUnknown();
+    }
+
+    /** A node outside the group may never learn the leader, but the members do. A random one is chosen, because any may be down. */
+    private Optional<Response> toMember(NotLeaderException notLeader, String target) {
+        if (notLeader.leader().isPresent() || !node.health().has(RaftHealth.Kind.NO_MEMBER)) {
+            return Optional.empty();
+        }
+        List<String> members = node.status().membership().voters().stream()
+                .filter(id -> !id.equals(node.identity().node()))
+                .flatMap(id -> addresses.clientAddress(id).stream())
+                .toList();
+        if (members.isEmpty()) {
+            return Optional.empty();
+        }
+        String member = members.get(ThreadLocalRandom.current().nextInt(members.size()));
+        return Optional.of(Response.error(307, "this server is not a member").with("Location", member + target));
     }
 }

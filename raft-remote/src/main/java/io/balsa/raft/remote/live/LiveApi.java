@@ -10,6 +10,7 @@ import io.balsa.raft.remote.http.Route;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 
@@ -73,9 +74,18 @@ public final class LiveApi implements AutoCloseable {
         if (open.size() >= LiveStream.MOST_BROWSERS) {
             return LiveStream.tooManyBrowsers();
         }
-        ServerPage page = ServerPage.start(nodes.apply(group), group, addresses);
+        RaftNode node = nodes.apply(group);
+        ServerPage page = ServerPage.start(node, group, addresses);
         open.add(page);
-        return page.stream().open(() -> end(page));
+        // A host replaces a replica that it restarts. When the stream ends, the browser reconnects to the new one.
+        CompletableFuture<Void> terminated = node.terminated();
+        if (!terminated.isDone()) {
+            var unused = terminated.whenCompleteAsync((none, failure) -> end(page));
+        }
+        return page.stream().open(() -> {
+            terminated.cancel(false);
+            end(page);
+        });
     }
 
     private void end(ServerPage page) {

@@ -46,6 +46,8 @@ public final class OutboundLink {
         private @Nullable CompletableFuture<HttpResponse<Void>> request;
         private Optional<Long> successor = Optional.empty(); // the session of the stream that replaces this one
         private boolean probing;
+        private @Nullable Address verified; // another address that leads to the same peer
+        private long nextVerifyNanos = System.nanoTime();
         private final Address target;
         private final long startedNanos = System.nanoTime();
 
@@ -88,6 +90,7 @@ public final class OutboundLink {
     private volatile long lastActivityNanos;
     private volatile boolean confirmed;
     private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<String> moveProblem = Optional.empty(); // why the next dial would fail
 
     private @Nullable Attempt attempt;
     private @Nullable Address reached; // the address of the last stream that opened
@@ -142,7 +145,7 @@ public final class OutboundLink {
 
     /** Why the stream is not open. */
     Optional<String> problem() {
-        return phase == Phase.OPEN ? Optional.empty() : problem;
+        return phase == Phase.OPEN ? moveProblem : problem;
     }
 
     long queuedBytes(Lane lane) {
@@ -214,6 +217,7 @@ public final class OutboundLink {
             return;
         }
         current.publisher.keepAlive(keepAlive);
+        verifyAddress(current);
         long silentNanos = System.nanoTime() - lastActivityNanos;
         long limitNanos = services.silenceTimeout().toNanos();
         if (silentNanos > limitNanos) {
@@ -349,6 +353,7 @@ public final class OutboundLink {
         lastActivityNanos = System.nanoTime();
         confirmed = false;
         reached = current.target;
+        moveProblem = Optional.empty();
         phase = Phase.OPEN;
         open = current.publisher;
         if (kind == StreamKind.MAIN) {
@@ -369,6 +374,30 @@ public final class OutboundLink {
             current.probing = false;
             if (failure == null && Dialer.isActive(response)) {
                 acknowledge(probed);
+            }
+        });
+    }
+
+    /** The open stream would hide a mistyped new address until the next restart, so the peer is asked for this session there. */
+    private void verifyAddress(Attempt current) {
+        Address next = address;
+        if (kind != StreamKind.MAIN || next.equals(current.target) || next.equals(current.verified)) {
+            moveProblem = Optional.empty();
+            return;
+        }
+        if (System.nanoTime() - current.nextVerifyNanos < 0) {
+            return;
+        }
+        current.nextVerifyNanos = System.nanoTime() + services.silenceTimeout().toNanos();
+        onTimer(services.dialer().probe(next, peer, kind, session), (response, failure) -> {
+            if (failure == null && Dialer.isActive(response)) {
+                current.verified = next;
+            } else if (attempt == current && next.equals(address)) {
+                moveProblem = Optional.of("it is still connected at its former address " + current.target + ", but "
+                        + (failure == null
+                                ? "another server answers at the new one"
+                                : "not reachable at the new one: "
+                                        + services.dialer().describe(failure)));
             }
         });
     }

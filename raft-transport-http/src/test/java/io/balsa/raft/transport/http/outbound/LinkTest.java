@@ -55,6 +55,26 @@ class LinkTest {
     }
 
     @Test
+    @DisplayName("keeps its stream when the peer gets a wrong address, and reports that until it is corrected")
+    void reportsAMistypedAddress() {
+        Server gone = Server.start(2);
+        Member mistyped = gone.member();
+        try (Server two = Server.start(2)) {
+            gone.close();
+            Server.connect(one, two);
+            awaitDelivery(one, two, 1);
+
+            one.setPeers(mistyped);
+
+            await().until(() -> one.link().problem().orElse("").contains("not reachable at the new one"));
+            awaitDelivery(one, two, 2);
+            one.setPeers(two.member().withAddress(two.member().address().replace("127.0.0.1", "localhost")));
+            await().until(() -> one.link().problem().isEmpty());
+            assertThat(one.link().connections()).isEqualTo(1);
+        }
+    }
+
+    @Test
     @DisplayName("follows its peer to a new address")
     void followsAChangedAddress() {
         Server two = Server.start(2);
