@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -124,7 +125,7 @@ public final class ClusterRestore {
     }
 
     private void verify(Origin origin, Optional<Manifest> manifest) throws IOException, CommandFailure {
-        SortedSet<Integer> groups = new TreeSet<>();
+        Set<Integer> groups = new TreeSet<>();
         if (manifest.isPresent()) {
             groups.addAll(manifest.get().groups().keySet());
         } else {

@@ -36,7 +36,7 @@ final class Placement {
         }
     }
 
-    private final SortedMap<Integer, Members> groups;
+    private final Map<Integer, Members> groups;
     private final Set<Long> emptied;
     private final SortedMap<Integer, SortedSet<Long>> planned = new TreeMap<>();
     private final SortedMap<Long, SortedSet<Integer>> byHost = new TreeMap<>();
@@ -49,8 +49,8 @@ final class Placement {
      * @param minVoters groups with fewer voters grow to this many; none shrinks
      * @throws IllegalArgumentException if a group needs more hosts
      */
-    Placement(SortedMap<Integer, Members> groups, Set<Long> hosts, Set<Long> emptied, int minVoters) {
-        this.groups = groups;
+    Placement(Map<Integer, Members> groups, Set<Long> hosts, Set<Long> emptied, int minVoters) {
+        this.groups = new TreeMap<>(groups);
         this.emptied = emptied;
         hosts.forEach(host -> byHost.put(host, new TreeSet<>()));
         groups.forEach((group, members) -> {

@@ -12,8 +12,8 @@ import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -207,7 +207,7 @@ public final class RemovalWatch {
     }
 
     private void inquire(long nonce) {
-        SortedSet<NodeId> peers = new TreeSet<>(core.membership().members().keySet());
+        Set<NodeId> peers = new TreeSet<>(core.membership().members().keySet());
         core.leader().ifPresent(peers::add);
         peers.remove(core.self());
         peers.forEach(peer -> sender.send(RemovalInquiry.request(core.self(), peer, nonce)));
