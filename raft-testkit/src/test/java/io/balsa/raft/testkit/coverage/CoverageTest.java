@@ -98,7 +98,9 @@ class CoverageTest {
         List<String> kinds = new ArrayList<>();
         for (Class<?> input : Input.class.getPermittedSubclasses()) {
             if (input != Input.FromHost.class) { // HostCounter has a floor for each of these
-                kinds.add(mark("INPUT", input.getSimpleName()));
+                // A mark's name is its printed label, so three of them keep the inputs' former names.
+                String name = input.getSimpleName().replace("DiskSpace", "Room").replace("Chunk", "Piece");
+                kinds.add(mark("INPUT", name));
             }
         }
         for (Class<?> notice : Notice.class.getPermittedSubclasses()) {
