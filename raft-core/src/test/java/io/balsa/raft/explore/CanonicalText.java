@@ -20,15 +20,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes all that an object holds, down to the last field, as a text: two cores with the same text do the same for ever.
- * The fields are found by reflection, so that a field that is new to the core cannot be forgotten here. What is only a
- * question of where counting began is written as a difference: a time from now, the number of a Ready from the oldest one
- * that waits.
+ * Serializes every field of an object as text, so that two cores with the same text behave identically from then on.
+ * Fields are found by reflection, so a field added to the core cannot be overlooked. Values with an arbitrary origin
+ * are written as differences: a time relative to now, and a Ready's number relative to the oldest pending Ready.
  */
 final class CanonicalText {
 
-    /** Rounds of heartbeats are only looked at for reads, of which there are none. */
-    /** What only leases, changes of the membership and slow disks depend on, which no scope has. */
+    /** Heartbeat rounds matter only for reads, which are not explored. */
+    /** Fields that matter only for leases, membership changes and slow disks, which are not explored. */
     private static final Set<String> UNUSED = Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskWatch");
 
     private static final Set<String> IRRELEVANT = Set.of("round", "confirmedRound");
@@ -43,12 +42,12 @@ final class CanonicalText {
     };
 
     /**
-     * How the numbers in a server are to be read.
+     * The reference points for a server's times and Ready numbers.
      *
-     * @param now on its clock
-     * @param oldestNumber of the Readies that wait for the disk, or of the next one
-     * @param longAgo the time after which it makes no difference how long ago something was
-     * @param ignoresSilence whether it makes no difference at all when somebody was heard
+     * @param now the time on the server's clock
+     * @param oldestNumber the number of the oldest Ready that waits for the disk, or else of the next Ready
+     * @param longAgo the age beyond which all timestamps are equivalent
+     * @param ignoresSilence whether the time of the last contact with a peer is irrelevant
      */
     record Frame(long now, long oldestNumber, long longAgo, boolean ignoresSilence) {}
 
@@ -63,14 +62,14 @@ final class CanonicalText {
         this.seen = seen;
     }
 
-    /** All that a value holds, be it a server's core or what it is doing. */
+    /** Returns the canonical text of a server's core or of its pending work. */
     static String of(Object value, Renaming renaming, Frame frame) {
         CanonicalText text = new CanonicalText(renaming, frame, new IdentityHashMap<>());
         text.write(value);
         return text.text.toString();
     }
 
-    /** All that a message holds. */
+    /** Returns the canonical text of a message. */
     static String of(Object message, Renaming renaming) {
         return of(message, renaming, new Frame(0, 0, 0, false));
     }
@@ -117,7 +116,7 @@ final class CanonicalText {
         text.append(';');
     }
 
-    /** In an order that does not depend on the names of servers. */
+    /** In an order that does not depend on the server ids. */
     private void writeMap(Map<?, ?> map) {
         List<String> entries = new ArrayList<>();
         map.forEach((key, value) -> {
@@ -135,7 +134,7 @@ final class CanonicalText {
         if (!type.getName().startsWith("io.balsa.")) {
             throw new IllegalArgumentException("no way to write a " + type);
         }
-        // Values may be shared or not without any difference; the parts of a core know each other.
+        // Sharing a value object makes no difference, but the parts of a core refer to each other.
         if (!type.isRecord() && seen.putIfAbsent(value, seen.size()) != null) {
             text.append('^').append(type.getSimpleName());
             return;

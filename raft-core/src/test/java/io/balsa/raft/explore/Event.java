@@ -1,15 +1,15 @@
 package io.balsa.raft.explore;
 
-/** What can happen to a server, as a number, so that a step of the exploration costs little. */
+/** An event at one server, encoded as a number to keep exploration steps cheap. */
 final class Event {
 
-    /** The time of the core's next deadline has come. */
+    /** The core's next deadline is reached. */
     static final int TIMEOUT = 1;
-    /** The shortest election timeout has passed, and the own deadline has not come. */
+    /** The minimum election timeout has passed, but the server's own deadline has not. */
     static final int SILENCE = 2;
-    /** What is not durable is lost, and the server starts again. */
+    /** The server loses its unsynced writes and restarts. */
     static final int CRASH = 3;
-    /** What the last inputs gave to do is done. */
+    /** The runtime processes the Ready that the last inputs produced. */
     static final int WORK = 4;
 
     private static final int PROPOSAL = 16;
@@ -18,7 +18,7 @@ final class Event {
 
     private Event() {}
 
-    /** A command is proposed, the one of this number. */
+    /** The command with this number is proposed. */
     static int proposal(int number) {
         return PROPOSAL + number;
     }
@@ -44,7 +44,7 @@ final class Event {
         return event - SYNC;
     }
 
-    /** The message of this number arrives. */
+    /** The message with this number arrives. */
     static int arrival(int message) {
         return MESSAGE + message;
     }

@@ -11,16 +11,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Bounded exhaustive exploration: within a {@link Scope}, every order of messages, disk syncs, crashes, timers and commands
- * is tried, and every state that a cluster of real cores can reach is checked. A small scope gives certainty where
- * simulation gives probability.
+ * Bounded exhaustive exploration: within a {@link Scope}, every order of messages, disk syncs, crashes, timers and
+ * commands is tried, and every state that a cluster of real cores can reach is checked. A small scope gives certainty
+ * where simulation gives probability.
  *
- * <p>A message may stay on its way for ever, so any number of them may be lost; a write may wait for its sync for ever. What
- * is not tried: reads, changes of the membership, snapshots, time between the deadlines of timers. Old entries are read from
+ * <p>A message may stay in flight forever, so any number of them may be lost; a write may wait for its sync forever.
+ * Reads, membership changes, snapshots and times between timer deadlines are not explored. Old entries are read from
  * the disk at once.
  *
- * <p>{@code -Dexplore.scope=large} explores larger scopes instead, which takes ten minutes and some gigabytes:
- * {@code JDK_JAVA_OPTIONS=-Xmx9g mvn verify -pl raft-core -Dtest=ExplorationTest -Dtest.tags=long -Dtest.jit=4
+ * <p>{@code -Dexplore.scope=large} explores larger scopes instead, which takes ten minutes and some gigabytes: {@code
+ * JDK_JAVA_OPTIONS=-Xmx9g mvn verify -pl raft-core -Dtest=ExplorationTest -Dtest.tags=long -Dtest.jit=4
  * -Dexplore.scope=large}.
  */
 @DisplayName("An exhaustive exploration")
@@ -36,21 +36,21 @@ class ExplorationTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("scopes")
-    @DisplayName("finds the properties of Raft in every state")
+    @DisplayName("finds that Raft's safety properties hold in every state")
     void finds(Scope scope) {
         Explorer.Result result = new Explorer(scope, MAX_STATES).explore();
         System.out.println(result);
 
         assertThat(result.violation()).isEmpty();
         assertThat(result.isComplete()).as("nothing is left to visit").isTrue();
-        // An exploration in which nothing happens finds nothing.
+        // Guards against an exploration that passes because nothing happens in it.
         assertThat(result.states()).isGreaterThan(500);
         assertThat(result.mostCommitted()).isGreaterThan(1);
     }
 
     @Tag("soak")
     @Test
-    @DisplayName("takes two states for one only if nothing that may happen tells them apart")
+    @DisplayName("merges two states only if no event distinguishes them")
     void merges() {
         Scope scope = Scope.of("merges", 2)
                 .terms(2)
@@ -64,7 +64,7 @@ class ExplorationTest {
     }
 
     @Test
-    @DisplayName("visits each state once, and as many on every run")
+    @DisplayName("visits each state once, and the same number of states on every run")
     void isDeterministic() {
         Scope scope = Scope.of("once", 2).atMost(1, Budget.ELECTIONS);
 
@@ -75,7 +75,7 @@ class ExplorationTest {
     }
 
     @Test
-    @DisplayName("hears a reply that leaves before what it promises is on the disk")
+    @DisplayName("detects a reply that is sent before the state it acknowledges is durable")
     void hearsEarlyReplies() {
         Scope scope = Scope.of("early replies", 2).atMost(1, Budget.ELECTIONS).with(Habit.SPEAKS_BEFORE_SYNC);
 
@@ -83,7 +83,7 @@ class ExplorationTest {
     }
 
     @Test
-    @DisplayName("finds what comes of replies that leave before the sync: a committed entry that is on too few disks")
+    @DisplayName("finds a committed entry on too few disks if replies are sent before the sync")
     void findsEarlyReplies() {
         Scope scope = Scope.of("early replies", 3)
                 .atMost(2, Budget.ELECTIONS)
@@ -95,7 +95,7 @@ class ExplorationTest {
     }
 
     @Test
-    @DisplayName("finds what comes of a leader that counts its own entries before they are durable")
+    @DisplayName("finds a violation if a leader counts its own entries before they are durable")
     void findsEarlyBelief() {
         Scope scope = Scope.of("early belief", 2)
                 .atMost(1, Budget.ELECTIONS)
@@ -106,7 +106,7 @@ class ExplorationTest {
     }
 
     @Test
-    @DisplayName("finds what comes of a vote that a crash makes forgotten: two leaders in one term")
+    @DisplayName("finds two leaders in one term if a crash loses a vote")
     void findsForgottenVotes() {
         Scope scope = Scope.of("forgotten votes", 3)
                 .atMost(2, Budget.ELECTIONS)

@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Visits every state that a cluster can reach within a {@link Scope}, the nearest first, each once. What is remembered of
- * a visited state is a hash of 64 bits, and the hash of the state before it.
+ * Visits every state that a cluster can reach within a {@link Scope} once, breadth first. For each visited state it
+ * stores only a 64-bit hash and the hash of the predecessor state.
  */
 final class Explorer {
 
     /**
-     * What was found.
+     * The result of an exploration.
      *
-     * @param scope where
-     * @param states how many different ones were met
-     * @param transitions how many steps led to one of them
-     * @param serverStates how many different states of single servers they consist of
-     * @param messages how many different messages were sent
-     * @param depth how many steps the farthest state is away
-     * @param mostLeaders how many terms had a leader, along the path where most of them had
-     * @param mostCommitted how many entries were committed, along the path with the most
-     * @param isComplete whether there is no state left within the scope that was not visited
-     * @param violation the story of the shortest way to a violation, if there is one
+     * @param scope the scope that was explored
+     * @param states the number of distinct cluster states
+     * @param transitions the number of steps taken
+     * @param serverStates the number of distinct single-server states
+     * @param messages the number of distinct messages sent
+     * @param depth the distance of the farthest state, in steps
+     * @param mostLeaders the highest number of terms with a leader on any path
+     * @param mostCommitted the highest number of committed entries on any path
+     * @param isComplete whether every state within the scope was visited
+     * @param violation the shortest trace that leads to a violation, if there is one
      */
     record Result(
             Scope scope,
@@ -53,12 +53,12 @@ final class Explorer {
     private final Scope scope;
     private final long maxStates;
     private final Steps steps;
-    private final LongTable visited = new LongTable(); // to the state before
+    private final LongTable visited = new LongTable(); // maps a state to its predecessor
     private List<int[]> frontier = new ArrayList<>();
     private List<int[]> nextFrontier = new ArrayList<>();
     private long transitions;
 
-    /** Goes on until everything was visited, or something is wrong, or there are more states than this. */
+    /** Runs until every state is visited, a violation is found, or the given number of states is exceeded. */
     Explorer(Scope scope, long maxStates) {
         this.scope = scope;
         this.maxStates = maxStates;
@@ -113,13 +113,13 @@ final class Explorer {
         }
     }
 
-    /** Goes the way to a state again, step by step, and then looks for the step that must not be. */
+    /** Replays the path to a state, and then finds the step that causes the violation. */
     private String story(long last) {
         Deque<Long> way = new ArrayDeque<>();
         for (long mark = last; mark != ROOT; mark = visited.get(mark)) {
             way.push(mark);
         }
-        way.pop(); // the start
+        way.pop(); // the initial state
         List<String> lines = new ArrayList<>();
         int[] state = steps.start();
         while (!way.isEmpty()) {

@@ -1,13 +1,13 @@
 package io.balsa.raft.explore;
 
-/** What the runtime around a core does with a Ready: as it should, or wrong in a way that an exploration must find out. */
+/** How the simulated runtime handles a Ready: correctly, or with a bug that the exploration must detect. */
 enum Habit {
-    /** Does what {@link io.balsa.raft.core.Ready} says. */
+    /** Follows the contract of {@link io.balsa.raft.core.Ready}. */
     SOUND,
-    /** Sends what should wait for the disk at once. */
+    /** Sends messages immediately that should wait for the sync. */
     SPEAKS_BEFORE_SYNC,
-    /** Tells the core that its writes are durable when they have only begun. */
+    /** Reports writes as durable as soon as they start. */
     BELIEVES_TOO_EARLY,
-    /** Writes the term and forgets for whom it voted. */
+    /** Persists the term but not the vote. */
     FORGETS_VOTES
 }

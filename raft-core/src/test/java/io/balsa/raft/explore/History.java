@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What no server remembers, numbered: who led which term, and what was committed by whom. */
+/** Interns the global histories that no single server knows: the leader of each term, and the committed entries. */
 final class History {
 
     /**
-     * One past.
+     * One history.
      *
-     * @param leaders who led each term, from term 1 on; 0 if nobody did
+     * @param leaders the leader of each term, from term 1 on; 0 if the term had none
      * @param committed the log up to the highest index that was ever committed
-     * @param committedIn for each of its entries the term of the leader that committed it
+     * @param committedIn for each committed entry, the term of the leader that committed it
      */
     record Past(List<Integer> leaders, int committed, List<Long> committedIn) {
 
@@ -54,12 +54,12 @@ final class History {
         return pasts.get(number);
     }
 
-    /** How many entries were committed at most. */
+    /** The highest number of committed entries in any history. */
     int mostCommitted() {
         return pasts.stream().mapToInt(past -> past.committedIn.size()).max().orElse(0);
     }
 
-    /** How many terms had a leader at most. */
+    /** The highest number of terms with a leader in any history. */
     int mostLeaders() {
         return pasts.stream()
                 .mapToInt(past ->
@@ -68,7 +68,7 @@ final class History {
                 .orElse(0);
     }
 
-    /** The hashes of all pasts. */
+    /** The hashes of all histories. */
     Marks marks() {
         return marks;
     }

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All logs that occur, as a tree: a log is the number of its last entry's node, so two logs are the same if their numbers
- * are, and one is a prefix of the other if it lies on the other's way to the root.
+ * All logs that occur, stored as a tree. A log is identified by the number of its last entry's node, so two logs are
+ * equal if their numbers are, and one is a prefix of another if it is an ancestor in the tree.
  */
 final class LogTree {
 
     /** The log without entries. */
     static final int EMPTY = 0;
 
-    /** An entry after the log {@code parent}; {@code text} is the whole log in words. */
+    /** An entry that follows the log {@code parent}; {@code text} describes the whole log. */
     private record Node(int parent, long term, int length, String text, long mark) {}
 
     private final List<Node> nodes = new ArrayList<>();

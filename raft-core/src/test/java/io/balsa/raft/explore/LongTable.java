@@ -1,9 +1,9 @@
 package io.balsa.raft.explore;
 
-/** A map from numbers to numbers that takes 16 bytes a slot: for many millions of states. Nothing is removed. */
+/** A map from long to long that takes 16 bytes per slot, to hold many millions of states. It has no removal. */
 final class LongTable {
 
-    /** What {@link #get} says when there is nothing. */
+    /** The result of {@link #get} for an absent key. */
     static final long NONE = Long.MIN_VALUE;
 
     private static final long FREE = 0;
@@ -21,7 +21,7 @@ final class LongTable {
         return slots[at] == FREE ? NONE : slots[at + 1];
     }
 
-    /** Adds a key, unless it is there. */
+    /** Adds a key if it is absent. */
     boolean putIfAbsent(long key, long value) {
         long stored = nonZero(key);
         int at = slotOf(slots, stored);
@@ -31,7 +31,7 @@ final class LongTable {
         slots[at] = stored;
         slots[at + 1] = value;
         size++;
-        if (size * 3 > slots.length) { // two of three slots are taken
+        if (size * 3 > slots.length) { // the load factor is 2/3
             grow();
         }
         return true;

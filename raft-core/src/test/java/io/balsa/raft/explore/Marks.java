@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * For each of many numbered things a hash of its content under every {@link Renaming}. The hash of a state is made of
- * the sums over its parts.
+ * The hashes of numbered items (server states, messages or histories) under every {@link Renaming}. The hash of a
+ * cluster state is derived from the sums of the hashes of its items.
  */
 final class Marks {
 
@@ -18,7 +18,7 @@ final class Marks {
         this.renamings = renamings;
     }
 
-    /** The next thing, in words that depend on the names of the servers. */
+    /** Adds the next item, given as a function from a renaming to the item's text. */
     void add(Function<Renaming, String> words) {
         if (size + renamings.size() > marks.length) {
             marks = Arrays.copyOf(marks, 2 * marks.length);
@@ -28,7 +28,7 @@ final class Marks {
         }
     }
 
-    /** Adds the hashes of a thing to those of a state. */
+    /** Adds the hashes of an item to those of a state. */
     void addTo(long[] sums, int thing) {
         int from = thing * sums.length;
         for (int i = 0; i < sums.length; i++) {

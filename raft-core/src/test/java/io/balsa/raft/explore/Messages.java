@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All messages that occur, numbered. */
+/** Interns all messages that occur, and numbers them. */
 final class Messages {
 
     private final List<Message> messages = new ArrayList<>();
@@ -54,7 +54,10 @@ final class Messages {
         return messages.size() - 1;
     }
 
-    /** Whether it is an answer, which nobody answers in turn; those to pre-votes apart, whose term means less. */
+    /**
+     * Whether the message is a reply, which causes no further reply. Pre-vote replies are excluded, because their term
+     * need not be the sender's current term.
+     */
     boolean isReply(int number) {
         return replies.get(number);
     }
@@ -63,7 +66,7 @@ final class Messages {
         return message instanceof Heartbeat || message instanceof HeartbeatReply;
     }
 
-    /** Rounds of heartbeats only count for reads, and there are none: without them there are fewer different messages. */
+    /** Heartbeat rounds matter only for reads, which are not explored; dropping them leaves fewer distinct messages. */
     private static Message withoutRound(Message message) {
         if (message instanceof Heartbeat heartbeat) {
             return new Heartbeat(heartbeat.term(), heartbeat.from(), heartbeat.to(), heartbeat.leaderCommit(), 1);

@@ -1,6 +1,6 @@
 package io.balsa.raft.explore;
 
-/** Turns content into numbers of 64 bits, in the same way on every run. */
+/** Deterministic 64-bit hash functions. */
 final class Mixing {
 
     private static final long FNV_START = 0xcbf29ce484222325L;
@@ -8,7 +8,7 @@ final class Mixing {
 
     private Mixing() {}
 
-    /** A number for a text. */
+    /** Hashes a text. */
     static long of(String text) {
         long hash = FNV_START;
         for (int i = 0; i < text.length(); i++) {

@@ -3,7 +3,7 @@ package io.balsa.raft.explore;
 import io.balsa.raft.explore.ServerGraph.View;
 import io.balsa.raft.message.AppendEntriesAccepted;
 
-/** The properties of figure 3.2 and what follows from them, between the servers of a cluster, checked after every step. */
+/** Checks the cluster-wide properties of figure 3.2, and their consequences, after every step. */
 final class Properties {
 
     private final LogTree logs;
@@ -20,7 +20,7 @@ final class Properties {
         listens = scope.listens();
     }
 
-    /** A server as it is after the step that is to be checked next. */
+    /** Sets a server's state after the step that is checked next. */
     void set(int server, View view) {
         views[server] = view;
     }
@@ -28,10 +28,10 @@ final class Properties {
     /**
      * Checks a step.
      *
-     * @param server who made it, counted from 0
-     * @param before what it was before
-     * @param past the number of the past before
-     * @return the number of the past with this step
+     * @param server the server that took the step, counted from 0
+     * @param before the server's state before the step
+     * @param past the number of the history before the step
+     * @return the number of the history after the step
      */
     int check(int server, View before, int past) {
         View now = views[server];
@@ -113,7 +113,7 @@ final class Properties {
         return history.numberOf(next);
     }
 
-    /** What was ever committed is on the disks of a quorum, at that moment and ever after. */
+    /** Every committed entry is on the disks of a quorum, from its commit onwards. */
     private void committedIsDurable(History.Past past) {
         int count = 0;
         for (View view : views) {
@@ -125,7 +125,7 @@ final class Properties {
         }
     }
 
-    /** What a follower acknowledges to the leader of a term is on its disk, and is what the leader has there. */
+    /** Entries that a follower acknowledges to the leader of a term are on its disk, and match the leader's. */
     void checkSent(int server, int message) {
         if (!listens || !(messages.get(message) instanceof AppendEntriesAccepted accepted)) {
             return;

@@ -3,7 +3,7 @@ package io.balsa.raft.explore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Other names for the same servers: server {@code i} (counted from 1) is called {@code names[i - 1]}. */
+/** A permutation of the server ids: server {@code i} (counted from 1) becomes {@code names[i - 1]}. */
 final class Renaming {
 
     private final int[] names;
@@ -16,7 +16,7 @@ final class Renaming {
         return names[(int) server - 1];
     }
 
-    /** Every server keeps its name. */
+    /** The identity permutation. */
     static Renaming none(int servers) {
         int[] names = new int[servers];
         for (int i = 0; i < servers; i++) {
@@ -25,7 +25,7 @@ final class Renaming {
         return new Renaming(names);
     }
 
-    /** All of them; the first changes nothing. */
+    /** All permutations, starting with the identity. */
     static List<Renaming> all(int servers) {
         List<Renaming> found = new ArrayList<>();
         permute(none(servers).names, 0, found);

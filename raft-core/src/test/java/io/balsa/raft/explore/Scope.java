@@ -14,23 +14,23 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * How far an exploration goes: how many servers there are, and how often the world may do something to them. Within that
- * everything may happen in any order: a message arrives at any time or never (so any number of them may be lost), a disk
- * syncs the oldest few of its writes at any time or never.
+ * The bounds of an exploration: the number of servers, and how often each kind of event may occur. Within these bounds,
+ * events occur in any order: a message arrives at any time or never (so any number of them may be lost), and a disk
+ * syncs a prefix of its pending writes at any time or never.
  */
 final class Scope {
 
-    /** What is counted, and bounded, along every path. */
+    /** The kinds of event whose number is limited on every path. */
     enum Budget {
-        /** Timers of servers that do not lead run out. */
+        /** Timeouts of servers other than leaders. */
         ELECTIONS(0),
-        /** Commands, each of its own. */
+        /** Proposals, each of a distinct command. */
         PROPOSALS(1),
-        /** Servers that lose what is not synced and start again. */
+        /** Crashes: a server loses its unsynced writes and restarts. */
         CRASHES(2),
-        /** Messages that arrive and stay on their way. */
+        /** Duplications: a message is delivered and also stays in flight. */
         DUPLICATES(3),
-        /** Timers of leaders run out. */
+        /** Timeouts of leaders. */
         TICKS(4);
 
         private final int place;
@@ -39,7 +39,7 @@ final class Scope {
             this.place = place;
         }
 
-        /** Where it stands among the others, from 0 on. */
+        /** The position of this budget, from 0. */
         int place() {
             return place;
         }
@@ -67,36 +67,36 @@ final class Scope {
         settings = setup().withoutPreVote().withoutCheckQuorum().settings();
     }
 
-    /** Servers 1 to {@code servers}, all voters, with empty disks, to whom nothing happens yet. */
+    /** Servers 1 to {@code servers}, all voters, with empty disks and all budgets at zero. */
     static Scope of(String name, int servers) {
         return new Scope(name, servers);
     }
 
-    /** At most this often. */
+    /** Sets the limit of a budget. */
     Scope atMost(int times, Budget what) {
         bounds[what.place()] = times;
         return this;
     }
 
-    /** Nobody begins an election in a higher term than this. */
+    /** Sets the highest term in which an election may start. */
     Scope terms(long highest) {
         terms = highest;
         return this;
     }
 
-    /** Up to so many inputs share a Ready; else there is one for each. */
+    /** Lets up to this many inputs share a Ready; by default each input has its own. */
     Scope batch(int inputs) {
         batch = inputs;
         return this;
     }
 
-    /** Heartbeats arrive like other messages; else all of them are lost. */
+    /** Delivers heartbeats like other messages; by default all of them are lost. */
     Scope withHeartbeats() {
         heartbeats = true;
         return this;
     }
 
-    /** PreVote and CheckQuorum are on; and a leader may be silent so long that it is forgotten. */
+    /** Enables PreVote and CheckQuorum, and lets a follower's contact with its leader expire. */
     Scope careful() {
         careful = true;
         settings = setup().settings();
@@ -114,13 +114,13 @@ final class Scope {
         return this;
     }
 
-    /** The runtime around the cores has this habit. */
+    /** Sets how the simulated runtime handles a Ready. */
     Scope with(Habit runtimeHabit) {
         habit = runtimeHabit;
         return this;
     }
 
-    /** Promises in messages are not compared with the disk: what comes of a broken one shall be seen. */
+    /** Disables the check of acknowledgements against the disk, to expose the consequences of a false one. */
     Scope deafToPromises() {
         listens = false;
         return this;
@@ -158,17 +158,17 @@ final class Scope {
         return habit;
     }
 
-    /** Whether a message that promises more than the disk has is a violation by itself. */
+    /** Whether a message that acknowledges more than the disk holds is a violation by itself. */
     boolean listens() {
         return listens;
     }
 
-    /** Whether all servers start alike, so that only their names tell them apart. */
+    /** Whether all servers start in the same state, and so differ only in their ids. */
     boolean isSymmetric() {
         return disks.isEmpty();
     }
 
-    /** What a server finds when it starts for the first time. */
+    /** The contents of a server's disk at its first start. */
     TestDisk disk(int server) {
         return disks.isEmpty()
                 ? new TestDisk(LogPosition.ZERO)
@@ -183,7 +183,7 @@ final class Scope {
         return settings;
     }
 
-    /** One run in a message, so that messages are many and small. */
+    /** Allows one run of entries per message, so that messages are many and small. */
     private Setup setup() {
         return Setup.of(membership).batch(1);
     }

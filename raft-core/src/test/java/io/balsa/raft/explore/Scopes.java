@@ -8,12 +8,12 @@ import static io.balsa.raft.explore.Scope.Budget.TICKS;
 
 import java.util.stream.Stream;
 
-/** What is explored. An entry is appended by every new leader, so there are some without any proposal. */
+/** The scopes that are explored. Every new leader appends a no-op, so logs have entries even without proposals. */
 final class Scopes {
 
     private Scopes() {}
 
-    /** Together a matter of seconds. */
+    /** Scopes that take seconds in total. */
     static Stream<Scope> small() {
         return Stream.of(
                 pair("two servers")
@@ -49,7 +49,7 @@ final class Scopes {
                 figure3_7().atMost(1, ELECTIONS));
     }
 
-    /** Up to 22 million states each: together a matter of ten minutes, and of some gigabytes. */
+    /** Scopes of up to 22 million states each, which take ten minutes in total and several gigabytes. */
     static Stream<Scope> large() {
         return Stream.of(
                 pair("two servers, two commands")
@@ -76,9 +76,9 @@ final class Scopes {
     }
 
     /**
-     * The logs of figure 3.7 (b), with three servers: the first has an entry of term 1 that nobody else has, the second one
-     * of term 2, and the third none; all have seen term 2. In term 3 the first may win, and replicate its entry to a
-     * majority, where the second can still overwrite it in term 4.
+     * The logs of figure 3.7 (b), with three servers: the first has an entry of term 1 that no other server has, the
+     * second one of term 2, and the third none; all have seen term 2. In term 3 the first may win, and replicate its
+     * entry to a majority, where the second can still overwrite it in term 4.
      */
     private static Scope figure3_7() {
         return trio("figure 3.7").starting(2, 1).starting(2, 2).starting(2).terms(4);

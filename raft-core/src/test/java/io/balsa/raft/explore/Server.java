@@ -23,15 +23,15 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A core, its disk and what a runtime does between them, one {@link Event} at a time. Checks what concerns one server
- * alone: what is on its disk before it speaks, what it may overwrite, what it hands to its state machine.
+ * A core, its disk and a minimal runtime, driven one {@link Event} at a time. It checks the single-server invariants:
+ * state is durable before a message reports it, and only the right entries are overwritten or applied.
  */
 final class Server {
 
-    /** Nothing is random: all timers run for the same time, and which one runs out first is up to the exploration. */
+    /** Removes randomness: all timeouts are equal, and the exploration chooses which one fires first. */
     private static final RandomGenerator MIDDLE = () -> Long.MAX_VALUE / 2;
 
-    /** All acknowledgements in a term, as one: the log that was promised to be durable. */
+    /** All acknowledgements of a term, merged: the log that the server reported as durable. */
     private record Promise(long term, int log) {}
 
     private final NodeId self;
@@ -61,7 +61,7 @@ final class Server {
         return new RaftCore(self, scope.settings(), durable.stored(self, scope.membership()), MIDDLE, now);
     }
 
-    // --- what happens to it ---
+    // --- events ---
 
     void happens(int event, Messages messages) {
         switch (event) {
@@ -113,7 +113,7 @@ final class Server {
         core = started();
     }
 
-    // --- what the runtime does ---
+    // --- the simulated runtime ---
 
     private void work() {
         inputsSinceWork = 0;
@@ -142,9 +142,9 @@ final class Server {
         }
     }
 
-    /** Old entries, which a server that has started again no longer holds, are read at once. */
+    /** Loads old entries immediately; a restarted server no longer has them in memory. */
     private void load(Load wanted) {
-        Load.Entries load = (Load.Entries) wanted; // nobody takes snapshots here
+        Load.Entries load = (Load.Entries) wanted; // snapshots are not explored
         List<EntryRun> runs = durable.read(load.fromIndex(), load.toIndex(), load.maxBytes());
         step(new Input.Loaded(load.follower(), runs));
     }
@@ -157,7 +157,9 @@ final class Server {
         written.write(run);
     }
 
-    /** After a restart the core no longer holds what it had before: the runtime reads the first entries elsewhere. */
+    /**
+     * After a restart the core does not have the earlier entries in memory, so the runtime reads them from the disk.
+     */
     private void checkCommitted(Ready ready) {
         List<EntryRun> runs = ready.committed();
         long next = runs.isEmpty()
@@ -232,7 +234,7 @@ final class Server {
         durable.write(forgets ? new HardState(next.currentTerm(), Optional.empty()) : next);
     }
 
-    /** Nothing is said that a crash could make untrue (section 3.8), whichever way the core sends it. */
+    /** No message may report state that a crash could undo (section 3.8), however the core sends it. */
     private void say(Message message) {
         HardState onDisk = durable.hardState();
         boolean kept = !(message instanceof AfterSync) || message.term() <= onDisk.currentTerm();
@@ -259,7 +261,7 @@ final class Server {
         }
     }
 
-    // --- what it is and what it did ---
+    // --- state and outputs ---
 
     RaftCore core() {
         return core;
@@ -278,25 +280,25 @@ final class Server {
         return waiting.size();
     }
 
-    /** Whether inputs were stepped and nothing was done about them yet. */
+    /** Whether inputs were stepped whose Ready has not been processed yet. */
     boolean hasWork() {
         return inputsSinceWork > 0;
     }
 
-    /** Whether the shortest election timeout can pass before its own timer runs out. */
+    /** Whether the minimum election timeout can pass before the server's own timer fires. */
     boolean canBeSilent() {
         boolean early = core.nextDeadlineNanos() - now > scope.settings().electionTimeoutNanos();
         return scope.isCareful() && (early || core.role() == RaftRole.LEADER);
     }
 
-    /** Messages that left since this was last asked. */
+    /** Returns the messages sent since the last call. */
     List<Message> takeSent() {
         List<Message> taken = List.copyOf(sent);
         sent.clear();
         return taken;
     }
 
-    /** Everything that decides what it will do, and what it will be held to. */
+    /** Describes all state that determines the server's future behaviour and the checks on it. */
     String inWords(Renaming renaming) {
         Ready oldest = waiting.peek();
         CanonicalText.Frame frame = new CanonicalText.Frame(

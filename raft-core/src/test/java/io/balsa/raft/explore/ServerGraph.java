@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * All states of one server that were met, and what each event makes of them: each is computed once, however many states of
- * the cluster it occurs in. A core cannot be copied, so a state is a way to get there from the start, and is made again by
- * going that way. States with the same text (see {@link CanonicalText}) are one.
+ * The graph of single-server states and their transitions. Each transition is computed once, however many cluster
+ * states contain it. A core cannot be copied, so a state is stored as a path of events from the start, and is rebuilt
+ * by replaying that path. States with the same {@link CanonicalText} are merged.
  */
 final class ServerGraph {
 
-    /** What a server becomes, and the messages that it sends on the way. */
+    /** A server's next state, and the messages that it sends in the transition. */
     static final class Transition {
         private final int target;
         private final int[] sent;
@@ -32,7 +32,7 @@ final class ServerGraph {
             return target;
         }
 
-        /** Not to be changed. */
+        /** The caller must not modify the result. */
         int[] sent() {
             return sent;
         }
@@ -42,7 +42,7 @@ final class ServerGraph {
         }
     }
 
-    /** What the cluster's properties look at; logs are those of {@link LogTree}. */
+    /** The part of a server's state that {@link Properties} checks; logs are numbers in the {@link LogTree}. */
     record View(RaftRole role, long term, long commit, int written, int durable, long durableTerm) {
         boolean leads() {
             return role == RaftRole.LEADER;
@@ -53,7 +53,7 @@ final class ServerGraph {
         }
     }
 
-    /** How to get there, and what can be seen there. */
+    /** The path to a state, and its observable part. */
     private static final class State {
         private final int parent;
         private final int event;
@@ -68,7 +68,7 @@ final class ServerGraph {
         }
     }
 
-    /** Another way to a state that was known already. */
+    /** Another path to a known state. */
     private record Merge(int parent, int event, int known) {}
 
     private static final int NOWHERE = -1;
@@ -103,7 +103,7 @@ final class ServerGraph {
         return states.get(state).view;
     }
 
-    /** What can happen to it without a message. */
+    /** The events that are possible without a message. */
     int[] ownEvents(int state) {
         return states.get(state).ownEvents;
     }
@@ -114,9 +114,9 @@ final class ServerGraph {
     }
 
     /**
-     * What an event makes of a state.
+     * Returns the effect of an event on a state.
      *
-     * @throws Violation if a server by itself does what it must not
+     * @throws Violation if the server breaks a single-server invariant
      */
     Transition transition(int state, int event) {
         long key = ((long) state << 32) | event;
@@ -149,10 +149,10 @@ final class ServerGraph {
     }
 
     /**
-     * Checks that it was right to take states with the same text for one: whichever way a server came there, each event
-     * that is possible without a message, and each message that was ever sent to it, has the same effect.
+     * Checks that merging states with the same text was sound: on every path to a state, each local event and each
+     * message ever sent to the server has the same effect.
      *
-     * @return how many effects were compared
+     * @return the number of effects compared
      */
     long confirmMerges() {
         long compared = 0;
@@ -169,7 +169,7 @@ final class ServerGraph {
         return compared;
     }
 
-    /** In words; that it fails is an effect too: nobody says that this message can arrive in this state. */
+    /** Describes an effect. A failure counts as an effect, because the message may be impossible in this state. */
     private String effectOn(Merge merge, int event) {
         Server server = serverIn(merge.parent);
         server.happens(merge.event, messages);
@@ -252,7 +252,7 @@ final class ServerGraph {
         return events.stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** A state in a few words. */
+    /** Summarizes a state. */
     String inWords(int state) {
         Server server = serverIn(state);
         View view = view(state);

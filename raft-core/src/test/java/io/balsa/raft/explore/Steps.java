@@ -8,17 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can happen to a cluster in a state, and what comes of it.
+ * Computes the successors of a cluster state.
  *
- * <p>A state is an array: the state of each server, the past, what was used of the budgets, and then the messages that are
- * on their way, sorted. A step that changes no server and sends nothing is left out: what it leads to is the same with a
- * message or a budget less, and whatever can happen there can happen without the step.
- * An answer in a term below the one on its receiver's disk, which would change nothing now, is taken off the way: that it
- * would not later either is believed, not tried.
+ * <p>A state is an array: the state of each server, the history, the budgets used, and then the sorted messages in
+ * flight. A step that changes no server and sends nothing is skipped: it only consumes a message or a budget, so
+ * everything reachable after it is also reachable without it. A reply whose term is below the durable term of its
+ * receiver, and which has no effect now, is dropped. That it would have no effect later either is assumed, not
+ * explored.
  */
 final class Steps {
 
-    /** Takes what a step leads to, with its hash. */
+    /** Receives a successor state and its hash. */
     interface Visitor {
         void visit(int[] next, long mark);
     }
@@ -53,7 +53,7 @@ final class Steps {
         sums = new long[renamings.size()];
     }
 
-    /** Nothing has happened. */
+    /** The initial state. */
     int[] start() {
         return new int[servers + 2];
     }
@@ -68,12 +68,12 @@ final class Steps {
         return Arrays.stream(graphs).mapToLong(ServerGraph::confirmMerges).sum();
     }
 
-    /** How many entries were committed at most. */
+    /** The highest number of committed entries in any state. */
     int mostCommitted() {
         return history.mostCommitted();
     }
 
-    /** How many terms had a leader at most. */
+    /** The highest number of terms with a leader in any state. */
     int mostLeaders() {
         return history.mostLeaders();
     }
@@ -84,9 +84,9 @@ final class Steps {
     }
 
     /**
-     * Tells all that can follow.
+     * Reports every successor of a state.
      *
-     * @throws Violation if something happens that must not
+     * @throws Violation if a step breaks an invariant
      */
     void from(int[] state, Visitor visitor) {
         for (int i = 0; i < servers; i++) {
@@ -171,7 +171,7 @@ final class Steps {
         visitor.visit(reached, mark(reached));
     }
 
-    /** Whether a message is an answer in a term that its receiver has left for good, and changes nothing there. */
+    /** Whether a message is a reply from a term that its receiver has durably left, and has no effect there. */
     private boolean isOver(int message, int[] state) {
         int receiver = (int) messages.get(message).to().value() - 1;
         int of = state[receiver];
@@ -180,7 +180,7 @@ final class Steps {
                 && graphs[receiver].transition(of, Event.arrival(message)).changesNothing(of);
     }
 
-    /** The hash of a state, the same for all that differ only in the names of servers that started alike. */
+    /** The hash of a state, which is invariant under permutations of servers that started in the same state. */
     long mark(int[] state) {
         Arrays.fill(sums, 0);
         history.marks().addTo(sums, state[servers]);
@@ -198,12 +198,12 @@ final class Steps {
         return least;
     }
 
-    /** The step that was made last, or could not be made, in words. */
+    /** Describes the last step that was taken or attempted. */
     String lastInWords() {
         return "n" + (server + 1) + " " + Event.inWords(event, messages) + (repeated ? ", which stays on its way" : "");
     }
 
-    /** The server that made the last step, as it is in this state. */
+    /** Describes the server that took the last step, in the given state. */
     String lastServerInWords(int[] state) {
         return graphs[server].inWords(state[server]);
     }

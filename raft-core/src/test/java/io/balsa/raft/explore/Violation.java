@@ -2,7 +2,7 @@ package io.balsa.raft.explore;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that must never happen has happened. */
+/** A violated invariant. */
 final class Violation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

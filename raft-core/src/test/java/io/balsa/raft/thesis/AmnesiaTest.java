@@ -42,8 +42,8 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The guard against servers that have lost their disk and come back under their old name (ADR 0025). */
-@DisplayName("A server that has forgotten what it promised")
+/** Tests the guard against servers that lose their disk and return with their old id (ADR 0025). */
+@DisplayName("A server that has lost its disk")
 class AmnesiaTest {
 
     private static final NodeId ONE = NodeId.of(1);
@@ -51,7 +51,7 @@ class AmnesiaTest {
     private static final NodeId THREE = NodeId.of(3);
     private static final long NEW_STORE = 999;
 
-    /** Leads term 2 of three, has committed all there is, and has heard both others from the stores that it knows. */
+    /** The leader of three servers in term 2. It has committed its whole log, and knows both followers' store ids. */
     private static TestServer leader() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         heard(leader, 2, 1, storeOf(2));
@@ -64,7 +64,7 @@ class AmnesiaTest {
         heard(leader, 2, nextRound(leader), storeOf(2));
     }
 
-    /** The next heartbeat is due, and one follower answers it from a store that it did not have before. */
+    /** The next heartbeat is due, and one follower replies with a new store id. */
     private static void comesBack(TestServer leader, long follower, long store) {
         heard(leader, follower, nextRound(leader), store);
     }
@@ -82,7 +82,7 @@ class AmnesiaTest {
     // --- is not counted ---
 
     @Test
-    @DisplayName("elects nobody")
+    @DisplayName("does not count in an election")
     void isNoVoter() {
         TestServer candidate = Setup.cluster(3).stores().candidate(1);
 
@@ -94,7 +94,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("commits nothing")
+    @DisplayName("does not count towards a commit")
     void isNoCopy() {
         TestServer leader = leader();
         long committed = leader.core().commitIndex();
@@ -109,7 +109,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("no longer has what it acknowledged before")
+    @DisplayName("is no longer credited with the entries that it acknowledged before")
     void takesItsAcknowledgementsBack() {
         TestServer leader = leader();
         Setup.propose(leader, "x");
@@ -137,7 +137,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("of two loses its vote before it could cost the other its office")
+    @DisplayName("is demoted in a cluster of two before it can make the leader step down")
     void isDemotedOfTwo() {
         TestServer leader = Setup.cluster(2).stores().log(1, 1).elected(1);
         heard(leader, 2, 1, storeOf(2));
@@ -157,7 +157,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("keeps no leader in office")
+    @DisplayName("does not count for CheckQuorum")
     void isNoQuorum() {
         TestServer leader = leader();
 
@@ -170,7 +170,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("keeps no leader in office, whatever the clock began with")
+    @DisplayName("does not count for CheckQuorum, whatever the clock's origin")
     void isNoQuorumOnAnyClock() {
         TestServer leader = Setup.cluster(3).stores().server(1);
         leader.waits(Long.MAX_VALUE / 4 * 3);
@@ -189,7 +189,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("is no reason to let those go that remember: nothing could be committed then")
+    @DisplayName("does not permit the removal of intact voters, without which nothing could commit")
     void isNotLeftAlone() {
         TestServer leader = leader();
         leader.persists();
@@ -204,7 +204,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("asks for no election once it knows")
+    @DisplayName("starts no election once it knows of the loss")
     void doesNotCampaign() {
         Membership membership = Setup.cluster(3).stores().leader(1).core().membership();
         TestServer server = Setup.cluster(3).server(2);
@@ -224,21 +224,21 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("commits nothing that only looks like what it once acknowledged")
+    @DisplayName("does not commit new entries at indexes that its lost store acknowledged")
     void doesNotCommitWhatItNeverHad() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "of a leader", "long deposed")));
         server.persists();
 
-        server.receives(new Heartbeat(5, THREE, TWO, 2, 1)); // for the store that had two other entries
+        server.receives(new Heartbeat(5, THREE, TWO, 2, 1)); // the store that held two other entries
 
         assertThat(server.core().commitIndex()).isZero();
     }
 
-    // --- is recognised, and brought back ---
+    // --- is detected and restored ---
 
     @Test
-    @DisplayName("is told about, and has no vote from the next heartbeat on")
+    @DisplayName("is reported, and is demoted at the next heartbeat")
     void losesItsVote() {
         TestServer leader = leader();
         leader.takeNotices();
@@ -254,7 +254,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("gets its vote back when it has everything")
+    @DisplayName("is promoted again when it has caught up")
     void getsItsVoteBack() {
         TestServer leader = leader();
         comesBack(leader, 3, NEW_STORE);
@@ -270,7 +270,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("does not get its vote back for having been up to date before")
+    @DisplayName("is not promoted again because its lost store was up to date")
     void mustCatchUpAgain() {
         TestServer leader = leader();
         for (int i = 0; i < 5; i++) {
@@ -288,7 +288,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("is not believed when its old self speaks up late")
+    @DisplayName("is not credited with a late message from its lost store")
     void ignoresItsOldSelf() {
         TestServer leader = leader();
         Setup.propose(leader, "x");
@@ -302,7 +302,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("is brought back even if a leader hears it before it hears its old self")
+    @DisplayName("is restored even if the leader hears from its new store before its lost one")
     void isNotTakenForItsOldSelf() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).elected(1);
         acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
@@ -320,7 +320,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("gets its new store into the membership as a learner, too")
+    @DisplayName("has its new store id recorded in the membership even as a learner")
     void learnersAreRenewed() {
         TestServer leader = leader();
         comesBack(leader, 3, NEW_STORE);
@@ -335,10 +335,10 @@ class AmnesiaTest {
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE + 1);
     }
 
-    // --- how it can be recognised ---
+    // --- how the loss is detected ---
 
     @Test
-    @DisplayName("is known by the store that every promise names")
+    @DisplayName("is detected by the store id in every vote and acknowledgement")
     void promisesNameTheStore() {
         TestServer server = Setup.cluster(3).stores().server(2);
 
@@ -355,7 +355,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("is known by the stores that the first leader writes down, all at once")
+    @DisplayName("is detected by the store ids that the first leader records in one entry")
     void storesAreWrittenDown() {
         TestServer leader = Setup.cluster(3).leader(1);
         long before = leader.core().lastIndex();
@@ -375,7 +375,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("is known by the store it had when it was given its vote")
+    @DisplayName("is detected by the store id that it had at its promotion")
     void newVotersComeWithTheirStore() {
         TestServer leader = Setup.cluster(1).stores().leader(1);
         change(leader, begin().addVoter(member(2)));
@@ -389,7 +389,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("stays known when an operator describes it anew")
+    @DisplayName("is still detected after an operator updates its member record")
     void alteringKeepsTheStore() {
         TestServer leader = leader();
 
@@ -401,7 +401,7 @@ class AmnesiaTest {
     }
 
     @Test
-    @DisplayName("does not cost the cluster its last voter")
+    @DisplayName("is not demoted if it is the last voter")
     void theLastVoterStays() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
                 .stores()

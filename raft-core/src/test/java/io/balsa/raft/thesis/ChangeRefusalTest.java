@@ -28,11 +28,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** One test for each reason for which the core refuses what an operator asks; nothing is appended then. */
-@DisplayName("An operator is refused")
+/** One test for each reason for which the core refuses an operator's request. A refusal appends nothing. */
+@DisplayName("An operator's request is refused")
 class ChangeRefusalTest {
 
-    /** Servers 1 to 3 vote, 4 learns; all have all. */
+    /** Servers 1 to 3 are voters and 4 is a learner; all are up to date. */
     private static TestServer leader() {
         return Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                 .log(1, 1)
@@ -85,7 +85,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("while the same change waits for its newcomer")
+    @DisplayName("while the same change waits for its new server")
     void changeInProgressWhileCatchingUp() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
@@ -104,7 +104,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("while the leadership is being handed over")
+    @DisplayName("during a leadership transfer")
     void transferInProgress() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -124,7 +124,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to add a member")
+    @DisplayName("if it adds an existing member")
     void alreadyAMember() {
         refuses(begin().addVoter(member(3)), ChangeRefusal.ALREADY_A_MEMBER);
         refuses(begin().addLearner(member(4)), ChangeRefusal.ALREADY_A_MEMBER);
@@ -133,7 +133,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to do anything with a server that is no member")
+    @DisplayName("if it names a non-member")
     void notAMember() {
         refuses(begin().promote(id(9)), ChangeRefusal.NOT_A_MEMBER);
         refuses(begin().demote(id(9)), ChangeRefusal.NOT_A_MEMBER);
@@ -144,27 +144,27 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to promote a voter")
+    @DisplayName("if it promotes a voter")
     void alreadyAVoter() {
         refuses(begin().promote(id(3)), ChangeRefusal.ALREADY_A_VOTER);
     }
 
     @Test
-    @DisplayName("to demote a learner, or to let it lead")
+    @DisplayName("if it demotes a learner, or transfers leadership to one")
     void notAVoter() {
         refuses(begin().demote(id(4)), ChangeRefusal.NOT_A_VOTER);
         refuses(leader(), server -> transfer(server, 4), ChangeRefusal.NOT_A_VOTER);
     }
 
     @Test
-    @DisplayName("to use the address of another member")
+    @DisplayName("if it uses the address of another member")
     void addressInUse() {
         refuses(begin().addLearner(Member.of(5, "n3")), ChangeRefusal.ADDRESS_IN_USE);
         refuses(begin().alter(Member.of(4, "n3")), ChangeRefusal.ADDRESS_IN_USE);
     }
 
     @Test
-    @DisplayName("to use the address of another member, but not to keep an address that another was given on the way")
+    @DisplayName("if it takes another member's address, but not if it keeps an address that is already shared")
     void addressInUseAnyway() {
         TestServer leader = Setup.cluster(1).catchUp(ELECTION_TIMEOUT).leader(1);
         change(leader, begin().alter(Member.of(1, "new")).addVoter(Member.of(2, "n1")));
@@ -179,14 +179,14 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to leave nobody who votes")
+    @DisplayName("if it leaves no voter")
     void lastVoter() {
         refuses(begin().remove(id(1)).remove(id(2)).remove(id(3)), ChangeRefusal.LAST_VOTER);
         refuses(begin().demote(id(1)).remove(id(2)).demote(id(3)), ChangeRefusal.LAST_VOTER);
     }
 
     @Test
-    @DisplayName("to have more members than there may be, be it only on the way")
+    @DisplayName("if it exceeds the member limit, even temporarily")
     void tooManyMembers() {
         Membership full = Setup.membership(
                 Set.of(1L),
@@ -206,7 +206,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to change nothing")
+    @DisplayName("if it changes nothing")
     void nothingToChange() {
         refuses(begin(), ChangeRefusal.NOTHING_TO_CHANGE);
         refuses(begin().demote(id(3)).promote(id(3)), ChangeRefusal.NOTHING_TO_CHANGE);
@@ -214,7 +214,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to promote a learner that lacks much of the log")
+    @DisplayName("if it promotes a learner that lacks much of the log")
     void lags() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(4L)))
                 .log(1, 1)
@@ -224,7 +224,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to promote a learner that has been silent")
+    @DisplayName("if it promotes a learner that has been silent")
     void lagsByBeingSilent() {
         TestServer leader = leader();
         for (int i = 0; i < 5; i++) {
@@ -236,7 +236,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("a vote for a newcomer that does not catch up in time; it stays a learner")
+    @DisplayName("if a new voter does not catch up in time, which then stays a learner")
     void catchUpTimedOut() {
         TestServer leader = Setup.cluster(1).catchUp(3 * ELECTION_TIMEOUT).leader(1);
         change(leader, begin().addVoter(member(2)));
@@ -251,13 +251,13 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("to hand over to whoever leads")
+    @DisplayName("if it transfers leadership to the leader")
     void alreadyLeads() {
         refuses(leader(), server -> transfer(server, 1), ChangeRefusal.ALREADY_LEADS);
     }
 
     @Test
-    @DisplayName("to hand over when there is nobody fit for it")
+    @DisplayName("if it transfers leadership and no server is eligible")
     void noSuccessor() {
         refuses(Setup.cluster(1).leader(1), Operator::transferToAnybody, ChangeRefusal.NO_SUCCESSOR);
 
@@ -267,7 +267,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("when the other server does not take over in time; the leader goes on and takes proposals again")
+    @DisplayName("if the transfer target does not take over in time; the leader then accepts proposals again")
     void transferTimedOut() {
         TestServer leader = leader();
         transfer(leader, 2);

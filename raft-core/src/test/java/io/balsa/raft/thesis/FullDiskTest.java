@@ -32,7 +32,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What goes beyond the dissertation: full disks. */
+/** Full disks, which the dissertation does not cover. */
 @DisplayName("A server whose disk is full")
 class FullDiskTest {
 
@@ -55,7 +55,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("refuses commands as a leader, and takes them again when there is room")
+    @DisplayName("refuses commands as a leader, and accepts them again when space is free")
     void refusesCommands() {
         TestServer leader = Setup.cluster(3).leader(1);
         fills(leader);
@@ -72,7 +72,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("asks those who have all of the log in turn to take over, because it is not known who has room")
+    @DisplayName("offers leadership to each up-to-date voter in turn, because their free space is unknown")
     void handsOver() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.persists();
@@ -111,7 +111,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("does not ask who lacks a part of the log")
+    @DisplayName("does not offer leadership to a voter that lags")
     void asksNobodyWhoLags() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.persists();
@@ -128,7 +128,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("takes no commands as a follower and says nothing of them, until there is room")
+    @DisplayName("neither stores nor acknowledges commands as a follower until space is free")
     void takesNoCommands() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
@@ -150,7 +150,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("still says what it has, and takes a leader's blank entry, for which there is the reserve")
+    @DisplayName("still reports its log position, and stores a leader's no-op in the reserved space")
     void takesWhatIsSmall() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
@@ -169,7 +169,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("lets others campaign first, and takes no leadership that it is offered; but it votes")
+    @DisplayName("lets others campaign first and declines a leadership transfer, but still votes")
     void doesNotAsk() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
@@ -192,7 +192,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("leads all the same if it is the only voter: its users can read")
+    @DisplayName("still leads if it is the only voter, so that clients can read")
     void theOnlyVoterLeads() {
         TestServer server = Setup.cluster(1).server(1);
         fills(server);

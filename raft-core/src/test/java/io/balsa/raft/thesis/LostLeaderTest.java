@@ -20,8 +20,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Who need not wait for an election timeout, because no leader can be disturbed for all it knows (ADR 0033). */
-@DisplayName("Beyond the dissertation: nobody waits for a leader that is gone")
+/**
+ * The cases in which a server need not wait for an election timeout, because it knows of no live leader to disrupt (ADR
+ * 0033).
+ */
+@DisplayName("Beyond the dissertation: early elections when the leader is gone")
 class LostLeaderTest {
 
     private static final NodeId ONE = NodeId.of(1);
@@ -33,7 +36,7 @@ class LostLeaderTest {
         return Setup.cluster(3).log(1, 1);
     }
 
-    /** Server 2, which has just heard server 1 lead term 1. */
+    /** Server 2, which has just heard from server 1, the leader of term 1. */
     private static TestServer follower(Setup setup) {
         TestServer server = setup.server(2);
         server.waits(ELECTION_TIMEOUT / 2);
@@ -55,7 +58,7 @@ class LostLeaderTest {
     // --- the leader's process is gone ---
 
     @Test
-    @DisplayName("whose leader is gone asks soon whether it could win, in its old term")
+    @DisplayName("a follower whose leader is gone soon starts a pre-vote, without raising its term")
     void asksSoon() {
         TestServer server = followerOfADeadLeader(cluster());
 
@@ -67,7 +70,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("it does not ask at once, so that others who notice at the same time do not ask at the same time")
+    @DisplayName("the pre-vote is delayed at random, so that followers that notice together do not collide")
     void pausesFirst() {
         Set<Long> deadlines = new TreeSet<>();
 
@@ -82,7 +85,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("it asks even where PreVote is off: it may be wrong")
+    @DisplayName("the pre-vote runs even with PreVote disabled, because the leader may be alive")
     void asksWithoutPreVote() {
         TestServer server = followerOfADeadLeader(cluster().withoutPreVote());
 
@@ -93,7 +96,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("it consents at once if another asks")
+    @DisplayName("a follower whose leader is gone grants a pre-vote immediately")
     void consents() {
         TestServer server = followerOfADeadLeader(cluster());
 
@@ -106,7 +109,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("who still hears the leader refuses, whatever the asker believes")
+    @DisplayName("a follower that still hears from the leader rejects the pre-vote")
     void oneVotersEvidenceIsNotEnough() {
         TestServer asker = followerOfADeadLeader(cluster());
         TestServer other = cluster().server(3);
@@ -127,7 +130,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("whom a majority refused asks again soon: the others may find out a little later")
+    @DisplayName("a server that a majority rejected retries soon, because the others may notice later")
     void asksAgain() {
         TestServer server = followerOfADeadLeader(cluster());
         server.waits(SOON);
@@ -154,7 +157,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("the end of another server is no reason to doubt the leader")
+    @DisplayName("the exit of another server does not affect trust in the leader")
     void onlyTheLeaderMatters() {
         TestServer server = follower(cluster());
 
@@ -166,7 +169,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("that a leader is gone says nothing of the leader of a later term")
+    @DisplayName("the loss of a leader does not affect trust in the leader of a later term")
     void anotherTerm() {
         TestServer server = followerOfADeadLeader(cluster());
 
@@ -180,21 +183,20 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName(
-            "who hears of an election waits for what becomes of it, as long as it would have waited for the leader")
+    @DisplayName("a server that learns of an election waits a normal election timeout for its outcome")
     void leavesAnElectionAlone() {
         TestServer server = follower(cluster());
         long deadline = server.core().nextDeadlineNanos();
         server.happens(new Input.PeerGone(ONE));
 
-        server.receives(new RequestVote(2, THREE, TWO, at(1, 1))); // whose log is behind
+        server.receives(new RequestVote(2, THREE, TWO, at(1, 1))); // a candidate whose log is behind
 
         assertThat(server.core().currentTerm()).isEqualTo(2);
         assertThat(server.core().nextDeadlineNanos()).isEqualTo(deadline);
     }
 
     @Test
-    @DisplayName("a learner starts no election for that, but does not stand in the way of one")
+    @DisplayName("a learner whose leader is gone starts no election, and does not obstruct one")
     void learners() {
         TestServer learner = Setup.of(Setup.membership(Set.of(1L, 3L), Set.of(), Set.of(2L)))
                 .log(1, 1)
@@ -213,8 +215,7 @@ class LostLeaderTest {
     // --- leases ---
 
     @Test
-    @DisplayName(
-            "who has promised a leader to vote for nobody else, for its lease, keeps that though the leader is gone")
+    @DisplayName("a follower honours the leader's lease and refuses votes, even though the leader is gone")
     void leasesBind() {
         TestServer server = followerOfADeadLeader(cluster().leases(ELECTION_TIMEOUT / 2));
 
@@ -227,7 +228,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("and asks as soon as that is over")
+    @DisplayName("a follower starts its pre-vote as soon as the lease has expired")
     void asksAfterTheLease() {
         TestServer server = followerOfADeadLeader(cluster().leases(ELECTION_TIMEOUT / 2));
 
@@ -239,7 +240,7 @@ class LostLeaderTest {
     // --- the server has just started ---
 
     @Test
-    @DisplayName("a server that has just started asks soon whether it could win")
+    @DisplayName("a server that has just started soon starts a pre-vote")
     void asksAfterItsStart() {
         TestServer server = cluster().withoutPreVote().server(2);
 
@@ -252,7 +253,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("it goes on asking, and begins an election without that when it would have begun one anyway")
+    @DisplayName("with PreVote disabled, it repeats the pre-vote until its normal timeout starts an election")
     void goesOnAsUsual() {
         TestServer server = cluster().withoutPreVote().server(2);
         long deadline = server.core().nextDeadlineNanos();
@@ -269,7 +270,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("where leases are given, it may have promised something before, and waits until that is over")
+    @DisplayName("with leases enabled, it first waits for any lease from before its restart to expire")
     void waitsForLeasesAfterItsStart() {
         TestServer server = cluster().leases(ELECTION_TIMEOUT / 2).server(2);
 
@@ -284,7 +285,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("a learner that has just started asks nothing")
+    @DisplayName("a learner that has just started sends no pre-vote")
     void learnersDoNotAskAfterTheirStart() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L, 3L), Set.of(), Set.of(2L))).server(2);
@@ -316,7 +317,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("a candidate that a majority has refused asks soon whether it could win now, in its old term")
+    @DisplayName("a candidate that a majority rejected soon starts a pre-vote, without raising its term")
     void asksAfterADefeat() {
         TestServer server = defeated(cluster());
 
@@ -337,8 +338,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName(
-            "votes are split as soon as all others have refused but the leader that is gone: nobody waits for its vote")
+    @DisplayName("a vote counts as split once all servers but the lost leader have rejected the candidate")
     void splitWithoutTheDead() {
         TestServer server = candidateAfterADeadLeader();
 
@@ -350,7 +350,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("if that was there after all, its vote counts like any other")
+    @DisplayName("the vote of a leader that was wrongly presumed gone counts like any other")
     void theDeadVotes() {
         TestServer server = candidateAfterADeadLeader();
 
@@ -360,7 +360,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("it asks no more when it hears whom the others have elected")
+    @DisplayName("a defeated candidate stops its pre-votes when it hears from the winner")
     void followsWhoHasWon() {
         TestServer server = defeated(cluster());
 
@@ -372,8 +372,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName(
-            "with each defeat it pauses longer, in the end for an election timeout, so that votes are not split for ever")
+    @DisplayName("a candidate backs off after each defeat, up to an election timeout, so that split votes end")
     void pausesLongerAfterEachDefeat() {
         TestServer server = defeated(cluster());
 

@@ -27,7 +27,9 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Messages are late, so of two stores of one server the one that was lost may be heard last (ADR 0025). */
+/**
+ * Messages can be delayed, so a reply from a server's lost store may arrive after one from its new store (ADR 0025).
+ */
 @DisplayName("A follower that was wiped")
 class LostStoreTest {
 
@@ -35,7 +37,7 @@ class LostStoreTest {
     private static final long OLD_STORE = 998;
     private static final long NEW_STORE = 999;
 
-    /** Its membership knows no stores. */
+    /** A leader whose membership records no store ids. */
     private static TestServer ignorantLeader() {
         return Setup.cluster(3).log(1, 1).leader(1);
     }
@@ -59,7 +61,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("counts with its new store although the lost one is heard late, where the membership knows neither")
+    @DisplayName("counts with its new store despite a late reply from the lost one, if the membership records neither")
     void theLivingOneCounts() {
         TestServer leader = ignorantLeader();
         long round = nextRound(leader);
@@ -72,8 +74,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName(
-            "does not count with the lost one, which answered a later heartbeat than the one that the new one got late")
+    @DisplayName("does not count with its lost store, even if that replied to a later heartbeat than the new store")
     void theLostOneAnsweredALaterRound() {
         TestServer leader = ignorantLeader();
         long delayed = nextRound(leader);
@@ -87,8 +88,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName(
-            "counts with the new one as soon as that answers a heartbeat that left after the lost one was heard last")
+    @DisplayName("counts with its new store once that replies to a heartbeat sent after the lost store's last reply")
     void isBelievedWithAProof() {
         TestServer leader = ignorantLeader();
         long before = nextRound(leader);
@@ -124,7 +124,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("confirms no read by what the lost one answered")
+    @DisplayName("confirms no read with a reply from its lost store")
     void confirmsNoRead() {
         TestServer leader = ignorantLeader();
         answers(leader, nextRound(leader), OLD_STORE);
@@ -141,7 +141,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("is recognised at once by a leader that has not heard it, if the membership knows the lost store")
+    @DisplayName("is detected at its first reply, if the membership records the lost store")
     void needsNoProofAgainstTheMembership() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         leader.takeNotices();
@@ -156,7 +156,7 @@ class LostStoreTest {
 
     // --- its vote ---
 
-    /** Leads three, of whom the third learns under its new store: its vote was taken from it. */
+    /** The leader of three servers, of which the third was demoted to a learner with its new store id. */
     private static TestServer successor() {
         TestServer predecessor = Setup.cluster(3).stores().log(1, 1).leader(1);
         answers(predecessor, 1, NEW_STORE);
@@ -167,7 +167,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("gets its vote back although another leader has taken it")
+    @DisplayName("is promoted again even if another leader demoted it")
     void getsItsVoteBackFromASuccessor() {
         TestServer leader = successor();
         commits(leader, 2);
@@ -192,7 +192,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("is no example for others who learn: whom an operator has demoted, or added, stays a learner")
+    @DisplayName("is the only learner promoted automatically: one that an operator demoted or added stays a learner")
     void othersStayLearners() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         change(leader, begin().demote(id(3)));
@@ -209,7 +209,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("is known by its store until the joint membership in which it is demoted is left")
+    @DisplayName("keeps its recorded store id until the joint membership that demotes it ends")
     void jointlyDemotedVotersHaveAStore() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(), Set.of()))
                 .stores()

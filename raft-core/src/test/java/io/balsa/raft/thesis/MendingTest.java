@@ -30,15 +30,18 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Others count on what a server has acknowledged, whether its disk still has it or not (correctness: durability). */
-@DisplayName("A server that has lost acknowledged entries to damage")
+/**
+ * Other servers rely on a server's acknowledgements, even if its disk has since lost the entries (correctness:
+ * durability).
+ */
+@DisplayName("A server that has lost acknowledged entries to corruption")
 class MendingTest {
 
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
 
-    /** Had entries 1 and 2 of term 1, and entry 3 of term 2; is in term 2, and has lost all from an index on. */
+    /** A server in term 2 that had entries 1 and 2 of term 1 and entry 3 of term 2, and lost them from an index on. */
     private static TestServer damaged(long fromIndex) {
         TestServer server =
                 Setup.cluster(3).withoutPreVote().log(1, 1, 2).currentTerm(2).server(2);
@@ -47,7 +50,7 @@ class MendingTest {
     }
 
     private static boolean votesFor(TestServer server, long term, LogPosition last) {
-        server.receives(new RequestVote(term, THREE, TWO, last, true)); // as it may have heard a leader just now
+        server.receives(new RequestVote(term, THREE, TWO, last, true)); // it may have heard from a leader just before the restart
         server.persists();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }
@@ -57,7 +60,7 @@ class MendingTest {
     class Elections {
 
         @Test
-        @DisplayName("it votes for nobody, not even for whoever has more than it ever had")
+        @DisplayName("it grants no vote, even to a candidate with a longer log than it ever had")
         void votesForNobody() {
             TestServer server = damaged(2);
 
@@ -67,7 +70,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("it does not say that it would")
+        @DisplayName("it grants no pre-vote")
         void wouldNotEither() {
             TestServer server = damaged(2);
 
@@ -77,7 +80,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("it does not ask for votes, not even when the leader wants it to")
+        @DisplayName("it does not campaign, even on TimeoutNow")
         void doesNotAsk() {
             TestServer server = damaged(2);
             server.waitsForDeadline();
@@ -91,7 +94,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("not even in a cluster that consists of it alone, which would go on without what it had committed")
+        @DisplayName("it does not campaign even as the only voter, because committed entries would be lost")
         void notAlone() {
             TestServer server = Setup.cluster(1).log(1, 1, 2).currentTerm(2).server(1);
             server.isDamaged(2, 7);
@@ -105,11 +108,11 @@ class MendingTest {
     }
 
     @Nested
-    @DisplayName("is whole again")
+    @DisplayName("is repaired")
     class WholeAgain {
 
         @Test
-        @DisplayName("when a leader has given it back what it had, and not before")
+        @DisplayName("when a leader has resent the lost entries, and not before")
         void givenBack() {
             TestServer server = damaged(2);
 
@@ -122,7 +125,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("when a leader of a later term has given it a shorter log: its own would have had to yield, too")
+        @DisplayName("when a leader of a later term has sent a shorter log, which would have replaced the lost entries")
         void replaced() {
             TestServer server = damaged(2);
 
@@ -133,7 +136,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("only then, also if it is started again in between")
+        @DisplayName("no earlier if it restarts during the repair")
         void restartedInBetween() {
             TestServer server = damaged(2);
             server.receives(append(2, at(1, 1), 0, run(2, 1, "x")));
@@ -150,11 +153,11 @@ class MendingTest {
     }
 
     @Nested
-    @DisplayName("tells the leader")
+    @DisplayName("reports to the leader")
     class Telling {
 
         @Test
-        @DisplayName("what it still has, when it refuses entries and when it answers a heartbeat")
+        @DisplayName("its remaining log, in rejections and heartbeat replies")
         void says() {
             TestServer server = damaged(2);
 
@@ -169,7 +172,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("nothing of the kind once it is whole")
+        @DisplayName("no loss once it is repaired")
         void isSilentThen() {
             TestServer server = damaged(3);
             server.receives(append(2, at(2, 1), 0, run(3, 2, "y")));
@@ -183,7 +186,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("and acknowledges what its disk has, and nothing more")
+        @DisplayName("only the entries that are on its disk as acknowledged")
         void acknowledges() {
             TestServer server = damaged(2);
 
@@ -198,7 +201,7 @@ class MendingTest {
 
     /** Leads in term 2 with entry 1 of term 1 and entry 2 of its own; servers 2 and 3 have acknowledged both. */
     @Nested
-    @DisplayName("and its leader")
+    @DisplayName("has a leader that")
     class ItsLeader {
 
         private final TestServer leader = Setup.cluster(3).log(1).leader(1);
@@ -222,7 +225,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("sends again from there, although it was acknowledged, and when nothing new is to be sent")
+        @DisplayName("resends the lost entries, although they were acknowledged and there are no new ones")
         void sendsAgain() {
             isTold(at(1, 1));
 
@@ -230,7 +233,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("does not begin anew each time that it is told")
+        @DisplayName("does not restart replication at each report of the loss")
         void sendsOnce() {
             isTold(at(1, 1));
             sentTo(TWO);
@@ -241,7 +244,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("does not count it for what it has lost")
+        @DisplayName("does not count the lost entries towards a commit")
         void doesNotCount() {
             Setup.propose(leader, "x");
             leader.receives(new AppendEntriesAccepted(term, TWO, ONE, last + 1));
@@ -255,7 +258,7 @@ class MendingTest {
         }
 
         @Test
-        @DisplayName("gives it no vote before it has caught up again, however well it kept up before")
+        @DisplayName("does not promote it before it has caught up again")
         void givesNoVote() {
             TestServer learning = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
                     .log(1, 1, 1)

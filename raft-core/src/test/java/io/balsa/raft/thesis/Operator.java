@@ -13,7 +13,7 @@ import io.balsa.raft.message.HeartbeatReply;
 import java.util.List;
 import java.util.Optional;
 
-/** What operators ask of a server, and what they are told. */
+/** Submits an operator's requests to a server and collects the results. */
 final class Operator {
 
     static final long REQUEST = 42;
@@ -76,7 +76,7 @@ final class Operator {
         }
     }
 
-    /** The next heartbeats leave. Returns their round; all messages until then are forgotten. */
+    /** Sends the next heartbeats and returns their round. All earlier messages are discarded. */
     static long nextRound(TestServer leader) {
         leader.takeSent();
         leader.waits(Setup.HEARTBEAT);
@@ -86,7 +86,7 @@ final class Operator {
                 .orElseThrow();
     }
 
-    /** The leader's disk writes what waits, and these followers acknowledge all there is. */
+    /** Completes the leader's pending writes, and lets these followers acknowledge its whole log. */
     static void commits(TestServer leader, long... followers) {
         leader.persists();
         for (long follower : followers) {
@@ -99,7 +99,7 @@ final class Operator {
         return server.core().membership().voters().stream().map(NodeId::value).toList();
     }
 
-    /** The voters of the old half, by number. */
+    /** The voters of the old configuration, by number. */
     static List<Long> outgoing(TestServer server) {
         return server.core().membership().outgoingVoters().stream()
                 .map(NodeId::value)

@@ -15,7 +15,10 @@ import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import org.junit.jupiter.api.Test;
 
-/** A follower had three entries, of which it lost the last without a trace. Its leader stays in term 2. */
+/**
+ * Tests when a repair ends. A follower had three entries and lost the last, with no record of how much it lost. Its
+ * leader stays in term 2.
+ */
 class RepairBoundTest {
 
     private static final NodeId ONE = NodeId.of(1);

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Withdrawing, passing and repeating membership changes. Requests are numbered from 1, in the order they are made. */
+/**
+ * Withdrawing, overtaking and repeating membership changes. Requests are numbered from 1, in the order they are made.
+ */
 @DisplayName("A membership change")
 class RepeatedChangeTest {
 
@@ -101,7 +103,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("is withdrawn by readdressing the learner, which then stays one")
+        @DisplayName("is withdrawn by changing the learner's address, and the learner is not promoted")
         void readdressed() {
             waitsForLearner(REPLACE);
 
@@ -113,7 +115,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("is withdrawn by a request to keep the learner one")
+        @DisplayName("is withdrawn by a request to keep the server a learner")
         void keptALearner() {
             waitsForLearner(ADD);
 
@@ -126,7 +128,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("is withdrawn by its correction, so that one newcomer never replaces two voters")
+        @DisplayName("is withdrawn by a corrected request, so that one new server never replaces two voters")
         void corrected() {
             waitsForLearner(begin().remove(id(2)).addVoter(member(4)));
 
@@ -149,7 +151,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("lets other changes pass, and does not undo them")
+        @DisplayName("lets other changes overtake it, and does not undo them")
         void passed() {
             waitsForLearner(ADD);
 
@@ -163,7 +165,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("lets another newcomer pass")
+        @DisplayName("lets the addition of another server overtake it")
         void passedByNewcomer() {
             waitsForLearner(ADD);
 
@@ -188,7 +190,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("ends when another change passes, if it is conditional")
+        @DisplayName("ends when another change overtakes it, if it is conditional")
         void conditional() {
             waitsForLearner(ADD.onlyIfAt(0));
 
@@ -310,7 +312,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("appends nothing if it is made, and succeeds once a quorum confirms the leader")
+        @DisplayName("appends nothing if it is already in effect, and succeeds once a quorum confirms the leader")
         void made() {
             long last = leader.core().lastIndex();
 
@@ -325,7 +327,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("is sent on by a leader that turns out to be deposed")
+        @DisplayName("is redirected by a leader that turns out to be deposed")
         void deposed() {
             ensure(begin().addVoter(member(3)));
 
@@ -335,7 +337,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("does not succeed for a voter that lost its disk until that votes again")
+        @DisplayName("does not succeed for a voter that lost its disk until it is a voter again")
         void wiped() {
             recordStores();
 
@@ -366,7 +368,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("is refused in a state that no earlier attempt can have left")
+        @DisplayName("is refused in a state that no earlier attempt could have produced")
         void mistyped() {
             change(begin().addLearner(member(4)));
             settle(2, 3, 4);

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** A leader of three servers that streams entries to its followers, loses messages, and goes back. */
+/** A leader of three servers that pipelines entries to its followers, and backtracks when messages are lost. */
 @DisplayName("Section 10.2: a leader")
 class Section10_2_PipelineTest {
 
@@ -72,7 +72,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("has no more messages on their way to one follower than it may")
+    @DisplayName("limits the messages in flight to one follower")
     void boundsMessages() {
         TestServer leader = Setup.cluster(3).batch(1).inflight(2, 1 << 20).leader(1);
 
@@ -85,7 +85,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("has no more bytes on their way to one follower than it may, give or take a message")
+    @DisplayName("limits the bytes in flight to one follower, to within one message")
     void boundsBytes() {
         TestServer leader = Setup.cluster(3).batch(1).inflight(100, 50).leader(1);
 
@@ -98,7 +98,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("has no more entries on their way to one follower than it may, even of those appended together")
+    @DisplayName("limits the entries in flight to one follower, even if they were appended together")
     void boundsEntries() {
         TestServer leader =
                 Setup.cluster(3).inflight(new SendWindow(100, 3, 1 << 20)).leader(1);
@@ -112,7 +112,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("keeps to that with old entries as well, which it reads from the disk")
+    @DisplayName("applies the same limit to old entries that it reads from the disk")
     void boundsOldEntries() {
         TestServer leader = Setup.cluster(3)
                 .inflight(new SendWindow(100, 2, 1 << 20))
@@ -129,7 +129,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("waits for each answer if one message is all that may be on its way")
+    @DisplayName("waits for each reply if only one message may be in flight")
     void withoutPipelining() {
         TestServer leader = Setup.cluster(3).inflight(1, 1 << 20).leader(1);
 
@@ -159,7 +159,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("sends at once what it may send more from now on")
+    @DisplayName("sends more immediately when the in-flight limit is raised")
     void widensTheWindow() {
         TestServer leader = Setup.cluster(3).inflight(1, 1 << 20).leader(1);
         propose(leader, "x");
@@ -172,7 +172,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("sends nothing before enough has arrived, if less may be on its way from now on")
+    @DisplayName("waits for acknowledgements when the in-flight limit is lowered")
     void narrowsTheWindow() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "w");
@@ -190,7 +190,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("puts no more bytes into a message than it may, if there is more than one run")
+    @DisplayName("limits the bytes in a message that has more than one run of entries")
     void boundsBatches() {
         TestServer leader = Setup.cluster(3).batch(70).inflight(1, 1 << 20).leader(1);
 
@@ -241,7 +241,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("asks again if its question after the end of the log was lost")
+    @DisplayName("repeats a lost probe for the end of the follower's log")
     void recoversALostProbe() {
         TestServer leader = Setup.cluster(3).log(1).elected(1);
         leader.takeSent();
@@ -275,7 +275,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("takes a refusal that was overtaken for what it is")
+    @DisplayName("ignores a stale rejection")
     void ignoresAnOldRefusal() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         refuse(leader, 3, at(2, 1));
@@ -299,7 +299,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("starts over with one message when the transport says that what was sent is lost")
+    @DisplayName("returns to probing when the transport reports lost messages")
     void probesAnUnreachableFollower() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -312,7 +312,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("asks for entries that it holds no more, and sends them when they come")
+    @DisplayName("loads entries that are no longer in memory, and then sends them")
     void loadsOldEntries() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         leader.takeSent();
@@ -326,7 +326,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("asks once for the same entries, heartbeats or not")
+    @DisplayName("loads the same entries only once, even across heartbeats")
     void loadsOnce() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         leader.takeSent();
@@ -339,7 +339,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("that has lost its office makes nothing of old entries that come then")
+    @DisplayName("ignores loaded entries that arrive after it has stepped down")
     void loadedTooLate() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         refuse(leader, 3, at(1, 1));
@@ -368,7 +368,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("drops old entries that its follower needs no more, and asks for those it needs")
+    @DisplayName("drops loaded entries that the follower no longer needs, and loads those it needs")
     void loadedForSomethingElse() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         refuse(leader, 3, at(1, 1));
@@ -384,7 +384,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("sends only heartbeats to a follower that needs what a snapshot stands for")
+    @DisplayName("sends only heartbeats to a follower that needs compacted entries")
     void needsASnapshot() {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).elected(1);
         leader.takeSent();
@@ -398,7 +398,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("goes on when a follower has, after all, what the log begins after")
+    @DisplayName("resumes replication when a follower turns out to have the last compacted entry")
     void needsNoSnapshotAnyMore() {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).elected(1);
         refuse(leader, 6, at(3, 1));

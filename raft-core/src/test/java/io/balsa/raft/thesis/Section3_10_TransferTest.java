@@ -33,7 +33,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Section 3.10: the leadership is handed over. */
+/** Section 3.10: leadership transfer. */
 @DisplayName("Section 3.10: leadership transfer")
 class Section3_10_TransferTest {
 
@@ -60,7 +60,7 @@ class Section3_10_TransferTest {
     // --- the leader ---
 
     @Test
-    @DisplayName("the leader asks a server whose log is as long as its own as soon as it answers")
+    @DisplayName("the leader sends TimeoutNow to an up-to-date target as soon as it replies")
     void asksAtOnce() {
         TestServer leader = leader();
 
@@ -102,7 +102,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("the leader asks again with each heartbeat, because a message may be lost")
+    @DisplayName("the leader repeats TimeoutNow with each heartbeat, because a message may be lost")
     void asksAgain() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -115,7 +115,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("the leader goes on after an election timeout, and asks no more")
+    @DisplayName("the leader abandons the transfer after an election timeout")
     void givesUp() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -133,7 +133,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("the leader is due when it gives up")
+    @DisplayName("the leader's next deadline is the transfer's timeout")
     void isDueInTime() {
         TestServer leader = leader();
         long due = leader.nowNanos() + ELECTION_TIMEOUT;
@@ -153,7 +153,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("is done when another server is known to lead, whoever that is")
+    @DisplayName("succeeds when any other server is known to lead")
     void isDone() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -168,7 +168,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("has failed if nobody is known to lead two election timeouts later")
+    @DisplayName("fails if no leader is known two election timeouts later")
     void hasFailed() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -221,7 +221,7 @@ class Section3_10_TransferTest {
     // --- the target ---
 
     @Test
-    @DisplayName("the target begins an election at once, without asking beforehand")
+    @DisplayName("the target starts an election immediately, without a pre-vote")
     void beginsAtOnce() {
         TestServer follower = follower();
 
@@ -236,7 +236,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("who hears a leader votes for a candidate that the leader wants")
+    @DisplayName("a follower with a live leader votes for the transfer target")
     void isVotedForInSpiteOfTheLeader() {
         TestServer follower = follower();
 
@@ -247,7 +247,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("who begins again afterwards asks like everybody else")
+    @DisplayName("the target's next election is an ordinary one")
     void isNoLongerWantedTheSecondTime() {
         TestServer follower = follower();
         follower.receives(new TimeoutNow(1, ONE, TWO));
@@ -260,7 +260,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("nobody listens to one who does not lead")
+    @DisplayName("TimeoutNow from a server that is not the leader is ignored")
     void listensToTheLeaderOnly() {
         TestServer follower = follower();
 
@@ -272,7 +272,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("a learner does not listen, nor does a server whose disk is stalled")
+    @DisplayName("a learner ignores TimeoutNow, as does a server whose disk is stalled")
     void theUnfitDoNotListen() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);

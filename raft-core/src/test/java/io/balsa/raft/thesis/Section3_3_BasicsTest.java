@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules for all servers: terms, and what a server does with those of others. */
+/** The rules for all servers: how a server handles its own term and the terms in messages. */
 @DisplayName("Section 3.3: a server")
 class Section3_3_BasicsTest {
 
@@ -91,7 +91,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("rejects AppendEntries with a stale term and says which term it is")
+    @DisplayName("rejects AppendEntries with a stale term, and replies with its current term")
     void rejectsStaleAppendEntries() {
         TestServer server = Setup.cluster(3).log(1, 1).currentTerm(5).server(2);
 
@@ -105,7 +105,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("rejects RequestVote with a stale term and says which term it is, but refuses no vote in that")
+    @DisplayName("answers a stale RequestVote with its current term, which is not a rejection in that term")
     void rejectsStaleRequestVote() {
         TestServer server = Setup.cluster(3).currentTerm(5).server(2);
 
@@ -115,7 +115,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("answers a heartbeat with a stale term by its own term, and does not follow")
+    @DisplayName("answers a stale heartbeat with its current term, and does not follow the sender")
     void rejectsStaleHeartbeat() {
         TestServer server = Setup.cluster(3).currentTerm(5).server(2);
 

@@ -101,7 +101,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("who grants a vote waits an election timeout from then on")
+    @DisplayName("granting a vote resets the election timer")
     void aGrantedVotePostponesTheOwnElection() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -112,7 +112,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("who refuses a vote waits no longer than before")
+    @DisplayName("refusing a vote does not reset the election timer")
     void aRefusedVoteChangesNothing() {
         TestServer server = Setup.cluster(3).log(1).server(2);
         long deadline = server.core().nextDeadlineNanos();
@@ -172,7 +172,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a vote of a learner or of a stranger does not count")
+    @DisplayName("a vote of a learner or of a non-member does not count")
     void countsOnlyVoters() {
         TestServer server = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                 .candidate(2);
@@ -184,7 +184,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a joint membership needs a majority of either half")
+    @DisplayName("a joint membership needs majorities of both configurations")
     void needsBothMajorities() {
         TestServer server = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
                 .candidate(3);
@@ -260,7 +260,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a candidate waits anew when it hears of one that is more up-to-date, and for no other")
+    @DisplayName("a candidate resets its timer only for a rival with a more up-to-date log")
     void letsTheMoreUpToDateAsk() {
         TestServer server = Setup.cluster(3).log(1).withoutPreVote().candidate(2);
         long deadline = server.core().nextDeadlineNanos();
@@ -300,7 +300,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("who refuses a vote of an earlier term has not refused one of its own term")
+    @DisplayName("rejecting a request from an earlier term does not count as a rejection in the current term")
     void aStaleRequestIsNoLostVote() {
         TestServer voter = Setup.cluster(3).currentTerm(2).server(1);
         voter.receives(new RequestVote(1, TWO, ONE, LogPosition.ZERO));
@@ -340,7 +340,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a learner never starts one")
+    @DisplayName("a learner never campaigns")
     void learnersDoNotCampaign() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);

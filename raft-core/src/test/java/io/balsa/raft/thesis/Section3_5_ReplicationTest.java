@@ -52,7 +52,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("who does not lead takes no command")
+    @DisplayName("a server that is not the leader refuses commands")
     void followersRefuseCommands() {
         TestServer follower = Setup.cluster(3).server(2);
 
@@ -106,7 +106,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("an old acknowledgement takes nothing back")
+    @DisplayName("a stale acknowledgement does not lower the match index")
     void ignoresAnOldAcknowledgement() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -136,7 +136,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a joint membership commits with a majority of either half")
+    @DisplayName("a joint membership commits with majorities of both configurations")
     void jointCommitNeedsBothMajorities() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
                 .elected(1);
@@ -151,7 +151,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("the uncommitted tail is bounded: what is over is refused, and taken again when there is room")
+    @DisplayName("the uncommitted tail is bounded: commands are refused until it shrinks")
     void refusesWhatIsTooMuch() {
         TestServer leader = Setup.cluster(3).batch(1).uncommitted(60).leader(1);
 
@@ -205,7 +205,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a request that comes late and speaks of less cuts nothing off")
+    @DisplayName("a late request with fewer entries does not truncate the log")
     void keepsWhatDoesNotConflict() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
@@ -216,7 +216,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("the follower acknowledges what the request spoke of, not the end of its own log")
+    @DisplayName("the follower acknowledges the last index of the request, not the end of its own log")
     void acknowledgesOnlyWhatItWasSent() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
@@ -238,7 +238,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("what is committed is not looked at again, only acknowledged")
+    @DisplayName("committed entries are acknowledged without being appended again")
     void acknowledgesWhatIsCommitted() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).server(2);
         follower.receives(append(1, at(3, 1), 2));
@@ -251,7 +251,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("what a snapshot stands for is no conflict: it is acknowledged, and nothing is deleted")
+    @DisplayName("entries covered by a snapshot are acknowledged as matching, and nothing is deleted")
     void acknowledgesWhatIsCompacted() {
         TestServer follower = Setup.cluster(3).base(5, 2).log(2, 2).server(2);
 
@@ -262,7 +262,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a heartbeat tells no follower of a commit index that it may not have")
+    @DisplayName("the commit index in a heartbeat never exceeds the follower's match index")
     void heartbeatsSpeakOfAcknowledgedEntries() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -289,7 +289,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a leader that must wait for a slow disk is still heard")
+    @DisplayName("a follower that waits for a slow disk still hears from its leader")
     void aSlowDiskDoesNotHideTheLeader() {
         TestServer follower = Setup.cluster(3).recent(10).server(2);
         follower.receives(append(1, at(0, 0), 0, run(1, 1, "x")));

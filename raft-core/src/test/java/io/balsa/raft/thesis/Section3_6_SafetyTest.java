@@ -98,7 +98,7 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a committed entry is never replaced: a server stops that is sent another one in its place")
+    @DisplayName("a server stops rather than replace a committed entry")
     void neverReplacesACommittedEntry() {
         TestServer follower = committed();
 
@@ -117,7 +117,7 @@ class Section3_6_SafetyTest {
     }
 
     @ParameterizedTest(name = "after {0}/{1} a run of {3} entries of term {2}")
-    @DisplayName("a server does not acknowledge another history than the one it knows to be committed, but stops")
+    @DisplayName("a server stops rather than acknowledge a log that conflicts with its committed entries")
     @CsvSource({"0, 0, 2, 1", "2, 2, 2, 3", "1, 1, 1, 2", "1, 1, 2, 9", "2, 1, 3, 9", "4, 1, 0, 0", "4, 3, 0, 0"})
     void stopsForAnotherHistory(long previous, long previousTerm, long term, int count) {
         TestServer follower = committed();
@@ -128,7 +128,7 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a server acknowledges what it knows to be committed, however little the leader knows of that")
+    @DisplayName("a server acknowledges up to its commit index, even if the leader's is lower")
     void acknowledgesTheSameHistory() {
         TestServer follower = committed();
 
@@ -141,7 +141,7 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a server cannot compare what its log no longer has, and does not stop for that")
+    @DisplayName("a server does not stop over compacted entries, which it cannot compare")
     void comparesWhatTheLogHas() {
         TestServer follower = committed();
         follower.takesSnapshot(4, 10);
@@ -157,7 +157,7 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a server stops rather than let terms go back along its log")
+    @DisplayName("a server stops rather than append an entry with a lower term than the one before")
     void termsNeverGoBack() {
         TestServer follower = Setup.cluster(3).log(2, 2).server(2);
 

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What follows from it that servers crash and come back. */
+/** Follower and candidate crashes. */
 @DisplayName("Section 3.7: if a follower or candidate crashes")
 class Section3_7_CrashesTest {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What must be on the disk before anything is said about it. */
+/** The state that must be durable before a message reports it. */
 @DisplayName("Section 3.8: a server")
 class Section3_8_PersistenceTest {
 
@@ -90,7 +90,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("begins no new term while the vote of its own is not even on its disk")
+    @DisplayName("starts no new term until its vote for itself is durable")
     void waitsForASlowDisk() {
         TestServer server = Setup.cluster(1).server(1);
         server.waitsForDeadline();
@@ -106,7 +106,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("does not take the write of an earlier vote for that of its own")
+    @DisplayName("does not mistake the write of an earlier vote for the write of its vote for itself")
     void countsItsOwnVoteWithItsOwnWrite() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
         server.waitsForDeadline();
@@ -134,7 +134,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("says at once what needs no write")
+    @DisplayName("replies immediately if no write is needed")
     void repeatsItselfAtOnce() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
 
@@ -194,7 +194,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("drops a promise of an earlier term that was not said in time")
+    @DisplayName("drops an unsent reply of an earlier term")
     void dropsPromisesOfAnEarlierTerm() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -233,7 +233,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("is as if it had never voted if it crashes before its vote is on the disk")
+    @DisplayName("has not voted if it crashes before its vote is durable")
     void forgetsWhatItNeverSaid() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
@@ -246,7 +246,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("begins with commit index zero and hands out all that is committed again")
+    @DisplayName("restarts with commit index zero, and applies all committed entries again")
     void appliesAgain() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
         server.receives(append(1, at(2, 1), 2, run(3, 1, "x")));
@@ -261,7 +261,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("that has a snapshot begins with what the snapshot stands for as committed")
+    @DisplayName("that has a snapshot restarts with the snapshot's index as its commit index")
     void beginsAfterTheSnapshot() {
         TestServer server = Setup.cluster(3).base(5, 1).log(1).server(2);
 

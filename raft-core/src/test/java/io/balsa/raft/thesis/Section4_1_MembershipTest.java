@@ -134,7 +134,7 @@ class Section4_1_MembershipTest {
     }
 
     @Test
-    @DisplayName("is a matter of learners and addresses alone if no vote comes or goes")
+    @DisplayName("affects only learners and addresses if the set of voters stays the same")
     void learnersComeAtOnce() {
         TestServer leader = leader();
 
@@ -147,7 +147,7 @@ class Section4_1_MembershipTest {
     }
 
     @Test
-    @DisplayName("has an end that is not known when the leader is deposed before")
+    @DisplayName("has an unknown outcome if the leader is deposed before it commits")
     void isUnknownWhenDeposed() {
         TestServer leader = leader();
         change(leader, begin().demote(id(3)));

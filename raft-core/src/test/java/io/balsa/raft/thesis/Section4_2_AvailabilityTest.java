@@ -41,7 +41,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Section 4.2: servers that come and go, and what the others have of it. */
+/** Section 4.2: availability while servers are added and removed. */
 @DisplayName("Section 4.2: a change of one server")
 class Section4_2_AvailabilityTest {
 
@@ -82,8 +82,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName(
-            "lets a server vote whose last round took less than an election timeout, though it is never quite there")
+    @DisplayName("promotes a server whose last catch-up round took less than an election timeout, even if it still lags")
     void aShortRoundWillDo() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
@@ -97,7 +96,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("does not let a server vote whose last round took longer")
+    @DisplayName("does not promote a server whose last catch-up round took longer")
     void aLongRoundWillNotDo() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
@@ -118,7 +117,7 @@ class Section4_2_AvailabilityTest {
     // --- 4.2.2 ---
 
     @Test
-    @DisplayName("of the leader itself: it does not count itself, and goes on until the new configuration is committed")
+    @DisplayName("that removes the leader: it leads without counting itself until the new configuration is committed")
     void aLeavingLeaderDoesNotCountItself() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
@@ -135,7 +134,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("of the leader itself: it tells the others, and lets one of them begin at once")
+    @DisplayName("that removes the leader: it announces the commit, and lets a follower campaign immediately")
     void aLeavingLeaderSaysGoodbye() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
@@ -151,7 +150,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("of the leader itself: it asks for no votes afterwards")
+    @DisplayName("that removes the leader: it does not campaign afterwards")
     void aRemovedLeaderIsSilent() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
@@ -166,7 +165,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("leaves a server in the race that is not part of it, until it is committed")
+    @DisplayName("lets the removed server campaign until the change is committed")
     void mayBeNeededUntilCommitted() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
@@ -179,8 +178,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName(
-            "leaves a server in the race that it demotes, also one that has forgotten that it was promoted for good")
+    @DisplayName("lets the demoted server campaign, even if it no longer knows that its promotion was committed")
     void mayBeNeededAfterARestart() {
         TestServer server =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);
@@ -197,7 +195,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("can be finished by a server that is not part of it, and does not count itself")
+    @DisplayName("can be completed by the removed server, which does not count itself")
     void isFinishedByOneWhoLeaves() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
@@ -220,7 +218,7 @@ class Section4_2_AvailabilityTest {
     // --- 4.2.3 ---
 
     @Test
-    @DisplayName("is told to a removed server before that is left alone")
+    @DisplayName("is sent to the removed server before replication to it stops")
     void tellsTheRemoved() {
         TestServer leader = leader();
         change(leader, begin().remove(id(3)));
@@ -241,7 +239,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("costs no leader its office, be the removed server in a later term when it is told")
+    @DisplayName("does not depose the leader, even if the removed server replies with a later term")
     void isNotDeposedByTheRemoved() {
         TestServer leader = leader();
         long term = leader.core().currentTerm();
@@ -258,7 +256,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("costs a leader its office if it is not committed, or if a member is in a later term")
+    @DisplayName("deposes the leader on a later term from a member, or from a server whose removal is uncommitted")
     void isDeposedByMembers() {
         TestServer leader = leader();
         long term = leader.core().currentTerm();
@@ -271,7 +269,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("does not keep anybody from following a leader that is a stranger")
+    @DisplayName("does not keep a server from following a leader outside its membership")
     void followsAStranger() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -281,7 +279,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is told to a removed server that asks for votes, which then falls silent")
+    @DisplayName("is reported to a removed server that campaigns, which then stops campaigning")
     void silencesTheRemoved() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.waitsForDeadline();
@@ -296,7 +294,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is told to a removed server that asks for votes without a pre-vote, by those who do not listen to it")
+    @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore " + "its request")
     void silencesTheRemovedThatShouts() {
         TestServer voter = Setup.of(of(1, 2)).server(2);
         voter.receives(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
@@ -321,7 +319,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is told to a removed server that has it in its log and has forgotten that it is committed")
+    @DisplayName("is reported to a removed server that has the entry but no longer knows that it is committed")
     void silencesTheRemovedAfterARestart() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.receives(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
@@ -339,7 +337,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is told to a removed server whose log ends in another way, also if it was removed in that, too")
+    @DisplayName("is reported to a removed server with a conflicting log, even if that log also removes it")
     void silencesTheRemovedWithALostTail() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.receives(new AppendEntries(
@@ -374,7 +372,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("does not silence a server that knows of a later one")
+    @DisplayName("does not silence a server that has a later membership")
     void knowsBetter() {
         TestServer server = Setup.cluster(3).server(3);
         server.receives(new AppendEntries(
@@ -389,7 +387,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("that brings a silent server back lets it speak again")
+    @DisplayName("that adds a silenced server again lets it campaign again")
     void speaksAgainWhenSpokenTo() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.waitsForDeadline();
@@ -403,7 +401,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is no reason to refuse a pre-vote: who was asked may know less")
+    @DisplayName("is no reason to reject a pre-vote, because the voter's membership may be outdated")
     void refusesNobodyForBeingUnknown() {
         TestServer voter = Setup.cluster(2).server(2);
 
@@ -413,7 +411,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("lets a learner neither vote nor ask")
+    @DisplayName("lets a learner neither vote nor campaign")
     void learnersAreSilent() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L, 2L), Set.of(), Set.of(3L))).server(3);

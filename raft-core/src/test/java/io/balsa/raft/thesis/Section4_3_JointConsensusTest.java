@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Section 4.3: joint consensus")
 class Section4_3_JointConsensusTest {
 
-    /** Of servers 1 to 3; 4 and 5 learn, and have all there is. */
+    /** The leader of voters 1 to 3, with the up-to-date learners 4 and 5. */
     private static TestServer leader() {
         return Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L, 5L)))
                 .log(1, 1)
                 .leader(1);
     }
 
-    /** On the way from servers 1 to 3 to 1, 4 and 5; nothing is acknowledged yet, but the leader's disk has it. */
+    /** A leader that is changing the voters from {1, 2, 3} to {1, 4, 5}. Only its own disk has the joint entry. */
     private static TestServer joint() {
         TestServer leader = leader();
         change(leader, begin().remove(id(2)).remove(id(3)).promote(id(4)).promote(id(5)));
@@ -46,7 +46,7 @@ class Section4_3_JointConsensusTest {
         return leader;
     }
 
-    /** A candidate of a cluster that is on the way from servers 1 to 3 to 3 to 5. */
+    /** A candidate in a cluster that is changing the voters from {1, 2, 3} to {3, 4, 5}. */
     private static TestServer candidate(long id) {
         return Setup.of(Setup.membership(Set.of(3L, 4L, 5L), Set.of(1L, 2L, 3L), Set.of()))
                 .candidate(id);
@@ -58,7 +58,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("is entered when more than one vote comes or goes")
+    @DisplayName("is entered when more than one voter is added or removed")
     void entersTheJointPhase() {
         TestServer leader = joint();
 
@@ -118,7 +118,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("does not elect by the old majority alone, not even one that leaves")
+    @DisplayName("does not elect by the old majority alone, even a candidate that is being removed")
     void theOldMajorityElectsNobody() {
         TestServer candidate = candidate(1);
 
@@ -208,7 +208,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("lets a leader that leaves lead until it is over")
+    @DisplayName("lets a leader that is being removed lead until it ends")
     void aLeavingLeaderLeadsOn() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)).promote(id(4)));
@@ -224,7 +224,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("keeps a voter that is demoted voting until it is over, and learning afterwards")
+    @DisplayName("keeps a demoted server a voter until it ends, and a learner afterwards")
     void demotes() {
         TestServer leader = leader();
         change(leader, begin().demote(id(2)).demote(id(3)));

@@ -38,7 +38,7 @@ class Section5_InstallSnapshotTest {
     private static final NodeId TWO = NodeId.of(2);
     private static final Membership LATER = Membership.ofVoters(List.of(member(1), member(2), member(3), member(4)));
 
-    /** Stands for everything up to 5/2, and is six bytes long. */
+    /** A six-byte snapshot up to index 5 of term 2. */
     private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(at(5, 2), 3, LATER, 6, 0);
 
     private static TestServer server(long... terms) {
@@ -60,7 +60,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("stores the pieces, and says how much it has")
+    @DisplayName("stores the chunks, and reports how many bytes it has")
     void storesChunks() {
         TestServer server = server();
 
@@ -73,7 +73,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("stores one piece at a time, and lets the others be sent again")
+    @DisplayName("stores one chunk at a time, and leaves the others to be resent")
     void storesOnePieceAtATime() {
         TestServer server = server();
         SnapshotBytes data = SnapshotBytes.of(ByteBuffer.allocate(2));
@@ -86,7 +86,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("acknowledges all that the snapshot stands for when the installation is durable, and not before")
+    @DisplayName("acknowledges the snapshot's last index only when the installation is durable")
     void acknowledgesWhenDurable() {
         TestServer server = server();
 
@@ -126,7 +126,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("discards a write under way with it, which proves nothing any more when it is done")
+    @DisplayName("discards a pending log write too, and ignores its completion")
     void forgetsWritesUnderWay() {
         TestServer server = server(1, 1);
         server.receives(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 1, "a", "b", "c", "d", "e")), 0));
@@ -155,7 +155,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("keeps the entries that came while the snapshot was on its way")
+    @DisplayName("keeps the entries that arrived during the transfer")
     void keepsWhatCameMeanwhile() {
         TestServer server = server(1, 1, 1, 1);
         receives(server, SNAPSHOT, 0, 4);
@@ -193,9 +193,9 @@ class Section5_InstallSnapshotTest {
         assertThatThrownBy(() -> receives(server, other, 0, 6)).isInstanceOf(SafetyViolation.class);
     }
 
-    // --- that others can be given (section 5.2) ---
+    // --- serving snapshots to other servers (section 5.2) ---
 
-    /** Its log has the snapshot's last entry by the time the last piece is stored; its state machine may lag. */
+    /** Its log has the snapshot's last entry by the time the last chunk is stored; its state machine may lag. */
     private static TestServer withEntriesAndSnapshot() {
         TestServer server = server(1, 1, 1, 1);
         receives(server, SNAPSHOT, 0, 4);
@@ -207,7 +207,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("lets go of no entries for a snapshot that its state machine does not come from")
+    @DisplayName("does not compact its log for a snapshot that its state machine was not restored from")
     void keepsEntriesThatItMayHaveToApply() {
         TestServer server = withEntriesAndSnapshot();
         assertThat(server.core().baseIndex()).isZero();
@@ -218,7 +218,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("gives others the newest snapshot that it has, whoever took it")
+    @DisplayName("sends its newest snapshot, whether it took or received it")
     void feedsFromWhatItReceived() {
         TestServer server = withEntriesAndSnapshot();
         server.takesSnapshot(3, 10);
@@ -236,7 +236,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("tells a leader of the past that its term is over, and stores nothing")
+    @DisplayName("replies to a stale leader with its current term, and stores nothing")
     void refusesAnOldLeader() {
         TestServer server = server();
 
@@ -312,7 +312,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("knows the term of the snapshot even if it crashed before it had written that")
+    @DisplayName("recovers the snapshot's term even if it crashed before persisting that term")
     void takesOverTheTermAfterACrash() {
         TestServer server = Setup.cluster(3).currentTerm(1).server(2);
         receives(server, SNAPSHOT, 0, 6);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Section 5.1 to 5.3, at the server that takes snapshots and sends them. */
-@DisplayName("Section 5: whoever takes and sends snapshots")
+@DisplayName("Section 5: a server that takes and sends snapshots")
 class Section5_SnapshotsTest {
 
     private static final NodeId ONE = NodeId.of(1);
@@ -40,7 +40,10 @@ class Section5_SnapshotsTest {
         return leader;
     }
 
-    /** Its log begins after its snapshot of 250 bytes; server 3 needs that, and is asked how much of it it has. */
+    /**
+     * A leader whose log is compacted up to its 250-byte snapshot. It has asked server 3, which needs the snapshot, for
+     * its offset.
+     */
     private static TestServer feeding() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0));
         leader.takesSnapshot(4, 250);
@@ -49,19 +52,19 @@ class Section5_SnapshotsTest {
         return leader;
     }
 
-    /** Server 3 has so many bytes. */
+    /** Server 3 reports that it has this many bytes. */
     private static void has(TestServer leader, long bytes) {
         leader.receives(new InstallSnapshotReply(2, THREE, ONE, SNAPSHOT, bytes));
     }
 
-    /** Where the pieces begin that were sent, and how long they are. */
+    /** The offsets and lengths of the chunks that were sent. */
     private static List<String> pieces(TestServer leader) {
         return leader.takeSent(InstallSnapshot.class).stream()
                 .map(piece -> piece.offset() + "+" + piece.data().size())
                 .toList();
     }
 
-    /** Somebody else is heard, so that it goes on leading. */
+    /** Another follower replies, so that the leader keeps its quorum. */
     private static void waits(TestServer leader, long nanos) {
         for (long left = nanos; left > 0; left -= ELECTION_TIMEOUT / 2) {
             leader.waits(Math.min(left, ELECTION_TIMEOUT / 2));
@@ -70,7 +73,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("lets go of the entries that its snapshot covers")
+    @DisplayName("discards the entries that its snapshot covers")
     void compacts() {
         TestServer leader = leader(Setup.cluster(3));
 
@@ -110,13 +113,13 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("first asks a follower that needs what the log no longer has how much of the snapshot it has")
+    @DisplayName("first asks a follower that needs compacted entries how much of the snapshot it has")
     void asksFirst() {
         assertThat(pieces(feeding())).containsExactly("0+0");
     }
 
     @Test
-    @DisplayName("sends a piece when the one before has arrived")
+    @DisplayName("sends a chunk when the one before has arrived")
     void sendsPieceByPiece() {
         TestServer leader = feeding();
         leader.takeSent();
@@ -134,7 +137,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("goes on where an earlier attempt was interrupted")
+    @DisplayName("resumes an interrupted transfer")
     void resumes() {
         TestServer leader = feeding();
         leader.takeSent();
@@ -146,7 +149,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("sends a piece again that was not answered for an election timeout")
+    @DisplayName("resends a chunk that is unacknowledged for an election timeout")
     void repeatsALostPiece() {
         TestServer leader = feeding();
         has(leader, 0);
@@ -160,7 +163,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("goes on although a late answer comes while a piece is being read")
+    @DisplayName("continues if a late reply arrives while a chunk is being read")
     void survivesALateAnswer() {
         TestServer leader = feeding();
         has(leader, 200);
@@ -188,7 +191,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("keeps the entries after a snapshot that is on its way")
+    @DisplayName("keeps the entries after a snapshot that is being transferred")
     void keepsWhatFollows() {
         TestServer leader = feeding();
         propose(leader, "x", "y");
@@ -220,7 +223,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("does not keep them for a follower that gets nowhere")
+    @DisplayName("does not keep them for a follower that makes no progress")
     void losesPatience() {
         TestServer leader = feeding();
         propose(leader, "x", "y");
@@ -234,8 +237,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName(
-            "keeps what a follower still needs after its snapshot as long as it comes closer to the end of the log")
+    @DisplayName("keeps the entries that a follower needs after its snapshot, as long as it is catching up")
     void keepsWhatARejoiningFollowerNeeds() {
         TestServer leader = feeding();
         propose(leader, "5", "6", "7", "8");
@@ -290,7 +292,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("finds out that what it sent was lost, though the log begins after that by now")
+    @DisplayName("detects lost entries even if they have since been compacted")
     void noticesLossBelowTheLog() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0).inflight(1, 1_000));
         acknowledge(leader, 3, 4);
@@ -310,7 +312,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("begins with its newest snapshot when the one on its way is gone")
+    @DisplayName("restarts with its newest snapshot when the one being transferred is deleted")
     void beginsAgainWithTheNewest() {
         TestServer leader = feeding();
         propose(leader, "x");
@@ -328,7 +330,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("does not read again at once what could not be read")
+    @DisplayName("does not retry a failed read immediately")
     void doesNotHammerAFailingDisk() {
         TestServer leader = feeding();
         has(leader, 100);
@@ -343,7 +345,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("sends no faster than it may")
+    @DisplayName("keeps to the transfer rate limit")
     void keepsToTheRate() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 10_000));
         leader.takesSnapshot(4, 250);

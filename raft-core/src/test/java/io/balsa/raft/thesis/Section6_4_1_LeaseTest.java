@@ -33,7 +33,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Section 6.4.1: reads on the strength of clocks. */
+/** Section 6.4.1: reads that rely on clocks. */
 @DisplayName("Section 6.4.1: leases")
 class Section6_4_1_LeaseTest {
 
@@ -42,7 +42,7 @@ class Section6_4_1_LeaseTest {
     private static final NodeId THREE = NodeId.of(3);
     private static final long LEASE = ELECTION_TIMEOUT * 9 / 10;
 
-    /** Leads three servers; a round of heartbeats has just been sent, and nobody has answered it. */
+    /** The leader of three servers, which has just sent a heartbeat round and has no reply yet. */
     private static TestServer leader(Setup setup) {
         TestServer leader = setup.leases(LEASE).leader(1);
         leader.waits(HEARTBEAT);
@@ -54,7 +54,7 @@ class Section6_4_1_LeaseTest {
         return sent.get(sent.size() - 1).round();
     }
 
-    /** What becomes of a read at once: the notice, or none if it waits for a round. */
+    /** Submits a read and returns its immediate notice, or none if the read waits for a heartbeat round. */
     private static List<Notice> read(TestServer leader) {
         leader.takeNotices();
         leader.happens(new Input.ReadRequested(5, true));
@@ -68,7 +68,7 @@ class Section6_4_1_LeaseTest {
     // --- the leader ---
 
     @Test
-    @DisplayName("a leader that a majority has answered reads without asking, until its lease ends")
+    @DisplayName("a leader that a majority has answered serves reads without a heartbeat round until its lease ends")
     void readsAtOnce() {
         TestServer leader = leader(Setup.cluster(3));
         long sent = leader.nowNanos();
@@ -157,7 +157,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a transfer that never came to the asking costs no lease")
+    @DisplayName("a transfer that never sent TimeoutNow leaves the lease intact")
     void survivesATransferThatWasNotBegun() {
         TestServer leader = leader(Setup.cluster(3));
         Setup.propose(leader, "x");
@@ -197,7 +197,7 @@ class Section6_4_1_LeaseTest {
     // --- the voter ---
 
     @Test
-    @DisplayName("a server that has just started votes for nobody, because a leader may count on it")
+    @DisplayName("a server that has just started grants no vote, because a leader's lease may depend on it")
     void aRestartedServerWaits() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
 
@@ -220,7 +220,7 @@ class Section6_4_1_LeaseTest {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.waits(ELECTION_TIMEOUT / 2);
         voter.receives(new Heartbeat(1, ONE, TWO, 0, 1));
-        voter.receives(new PreVoteReply(5, THREE, TWO, 1, false)); // somehow
+        voter.receives(new PreVoteReply(5, THREE, TWO, 1, false)); // by any means
         voter.waits(ELECTION_TIMEOUT - 1);
 
         voter.receives(new RequestVote(6, THREE, TWO, LogPosition.ZERO));
@@ -230,7 +230,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a server votes at once for whom the leader wants")
+    @DisplayName("a server votes immediately for the target of a leadership transfer")
     void votesForTheLeadersChoice() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.receives(new Heartbeat(1, ONE, TWO, 0, 1));
@@ -241,7 +241,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a cluster of one waits for nobody")
+    @DisplayName("a cluster of one does not wait for a lease to expire")
     void theOnlyVoterBeginsAtOnce() {
         TestServer only = Setup.cluster(1).leases(LEASE).server(1);
 
@@ -252,7 +252,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a server that is the only voter by now waits: who has appended that may still read by its lease")
+    @DisplayName("a server that has become the only voter waits, because the previous leader may still hold a lease")
     void theOnlyVoterLeftWaits() {
         TestServer left = Setup.cluster(2).leases(LEASE).server(2);
         Membership alone = Membership.ofVoters(List.of(member(2)));
@@ -270,7 +270,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a follower says in its answers for how long it is bound, and a leader relies on nothing else")
+    @DisplayName("a follower's replies state how long it withholds its vote, and the lease relies only on that")
     void isPromised() {
         TestServer bound = Setup.cluster(3).stores().leases(LEASE).server(2);
         TestServer free = Setup.cluster(3).stores().server(3);

@@ -238,7 +238,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("at a follower tells it as well what is committed of what it has")
+    @DisplayName("at a follower also advances the commit index over the entries that match the leader's")
     void theAnswerCommits() {
         TestServer follower = follower();
         read(follower, 8);
@@ -275,7 +275,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("of a stranger is not answered")
+    @DisplayName("from a non-member is not answered")
     void strangersAreNotAnswered() {
         TestServer leader = Setup.cluster(3).leader(1);
 
@@ -285,7 +285,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is asked for again if no answer comes, under the same name")
+    @DisplayName("is requested again with the same id if no reply arrives")
     void asksAgain() {
         TestServer follower = follower();
         read(follower, 8);
@@ -311,7 +311,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("at a follower fails when there is another term")
+    @DisplayName("at a follower fails when the term changes")
     void failsInAnotherTerm() {
         TestServer follower = follower();
         read(follower, 8);
@@ -322,7 +322,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is not answered by the answer to a question of an earlier life")
+    @DisplayName("is not completed by a reply to a request from before a restart")
     void namesDifferAfterARestart() {
         TestServer follower = follower();
         read(follower, 8);

@@ -45,7 +45,7 @@ class Section9_6_PreVoteTest {
     // --- 9.6 ---
 
     @Test
-    @DisplayName("a server asks before it increments its term, and writes nothing for it")
+    @DisplayName("a server runs a pre-vote before it increments its term, and persists nothing for it")
     void asksFirst() {
         TestServer server = preCandidate();
 
@@ -80,7 +80,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a server asks again if nobody answers")
+    @DisplayName("a server repeats a pre-vote that gets no reply")
     void asksAgain() {
         TestServer server = preCandidate();
         server.takeSent();
@@ -92,7 +92,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("the answer to an earlier question does not count")
+    @DisplayName("a reply to an earlier pre-vote does not count")
     void dropsAnOldAnswer() {
         TestServer server = preCandidate();
         server.receives(new RequestVoteReply(5, ONE, TWO, false));
@@ -116,7 +116,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("who is asked keeps its term and its vote")
+    @DisplayName("a pre-vote does not change the receiver's term or vote")
     void promisesNothing() {
         TestServer voter = Setup.cluster(3).currentTerm(3).server(2);
 
@@ -129,7 +129,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a refusal carries a later term, and who asked takes it")
+    @DisplayName("a server adopts the later term in a pre-vote rejection")
     void learnsALaterTerm() {
         TestServer server = preCandidate();
 
@@ -140,7 +140,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("who hears a leader would not vote")
+    @DisplayName("a follower with a live leader rejects a pre-vote")
     void refusesWhileItHearsALeader() {
         TestServer voter = followerThatHears(ONE);
 
@@ -151,7 +151,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("who heard no leader within the minimum election timeout would vote")
+    @DisplayName("a server that has not heard from a leader for the minimum election timeout grants a pre-vote")
     void grantsWhenTheLeaderIsSilent() {
         TestServer voter = followerThatHears(ONE);
 
@@ -163,7 +163,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a leader would not vote for another")
+    @DisplayName("a leader rejects a pre-vote")
     void aLeaderRefuses() {
         TestServer leader = Setup.cluster(3).leader(1);
 
@@ -174,7 +174,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("who hears of its leader again asks no more")
+    @DisplayName("a server abandons its pre-vote when it hears from its leader again")
     void returnsToItsLeader() {
         TestServer server = preCandidate();
 
@@ -187,7 +187,7 @@ class Section9_6_PreVoteTest {
     // --- 4.2.3 ---
 
     @Test
-    @DisplayName("who hears a leader does not update its term or grant its vote to a candidate")
+    @DisplayName("a follower with a live leader does not update its term or grant its vote to a candidate")
     void ignoresADisruptiveCandidate() {
         TestServer voter = followerThatHears(ONE);
 
@@ -198,7 +198,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("who has heard no leader for an election timeout listens to candidates")
+    @DisplayName("a server that has not heard from a leader for an election timeout handles RequestVote")
     void listensToACandidate() {
         TestServer voter = followerThatHears(ONE);
 
@@ -210,7 +210,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a leader is not voted out of office")
+    @DisplayName("a leader is not deposed by RequestVote")
     void aLeaderIgnoresCandidates() {
         TestServer leader = Setup.cluster(3).leader(1);
 
@@ -220,7 +220,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a candidate is not held up by a leader of the past")
+    @DisplayName("a stale leader does not delay a candidate")
     void aCandidateListensToCandidates() {
         TestServer candidate = Setup.cluster(3).candidate(2);
 
@@ -257,7 +257,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a leader is due when it would step down, if no heartbeat is due before")
+    @DisplayName("a leader's next deadline is its quorum check, unless a heartbeat is due first")
     void isToldInTime() {
         TestServer leader = Setup.cluster(3).leader(1);
 

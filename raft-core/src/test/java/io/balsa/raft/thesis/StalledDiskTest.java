@@ -30,7 +30,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What goes beyond the dissertation: stalled disks, silent peers, priorities, PreVote as a switch. */
+/** Cases that the dissertation does not cover: stalled disks, silent peers, priorities and toggling PreVote. */
 @DisplayName("Beyond the dissertation")
 class StalledDiskTest {
 
@@ -42,7 +42,7 @@ class StalledDiskTest {
     // --- stalled disks ---
 
     @Test
-    @DisplayName("a leader whose disk is at work on something for too long steps down, though it is heard")
+    @DisplayName("a leader steps down if a disk write takes too long, even though its followers reply")
     void aStalledLeaderStepsDown() {
         TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
         propose(leader, "x");
@@ -57,7 +57,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a leader is due when its disk is stalled")
+    @DisplayName("a leader's next deadline is the time at which its disk counts as stalled")
     void isDueInTime() {
         TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
         leader.waits(HEARTBEAT / 2);
@@ -73,7 +73,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a disk that is always busy and always gets somewhere is not stalled")
+    @DisplayName("a disk that is always busy but makes progress is not stalled")
     void aBusyDiskIsNotStalled() {
         TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
 
@@ -90,7 +90,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("the only voter leads on with a stalled disk: nobody could do better")
+    @DisplayName("the only voter keeps leading with a stalled disk, because no other server could")
     void theOnlyVoterStays() {
         TestServer leader = Setup.cluster(1).longestSync(LONGEST).leader(1);
         propose(leader, "x");
@@ -212,7 +212,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a voter that was not elected when its turn came waits no longer than others, until it hears a leader")
+    @DisplayName("a voter that lost an election drops its priority delay until it hears from a leader")
     void waitsOnceForThoseWithHigherPriority() {
         TestServer voter = Setup.of(PRIORITIES).server(5);
 

@@ -175,7 +175,7 @@ class SuccessorChoiceTest {
         assertThat(asked()).containsOnly(3L);
     }
 
-    /** Node 3 keeps the leader's quorum alive for an election timeout, while the target does what is given. */
+    /** Node 3 keeps the leader's quorum alive for an election timeout, while the target performs the given action. */
     private void assertRefusedWithoutPause(Runnable target, ChangeRefusal reason) {
         for (int i = 0; i < 4; i++) {
             target.run();
