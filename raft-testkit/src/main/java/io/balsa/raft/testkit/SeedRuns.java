@@ -10,6 +10,7 @@ import io.balsa.raft.testkit.workload.Answers;
 import io.balsa.raft.testkit.workload.CommandWorkload;
 import io.balsa.raft.testkit.workload.UserFault;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +107,7 @@ final class SeedRuns<M extends StateMachine> {
                 simulation.application(), plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
         ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
         try {
-            ClusterRun.Result result = run.run();
+            RunResult result = run.run();
             Optional<UserFault> ofClosing = workload.closeMachines();
             return new SeedRun(
                     result.hash() * 31 + workload.hash(),
@@ -119,7 +120,7 @@ final class SeedRuns<M extends StateMachine> {
         }
     }
 
-    private static SimulationTotals totalsOf(ClusterRun.Result result) {
+    private static SimulationTotals totalsOf(RunResult result) {
         Answers answers = result.answers();
         return new SimulationTotals(
                 Duration.ofNanos(result.simulatedNanos()),

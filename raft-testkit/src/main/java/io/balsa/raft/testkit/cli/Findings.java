@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.cli;
 
 import io.balsa.raft.testkit.sweep.Failure;
-import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.util.Locale;
 
 /** Formats the results of runs. */
@@ -46,7 +46,7 @@ final class Findings {
     }
 
     /** A one-line summary of a run. */
-    static String line(ClusterRun.Result result) {
+    static String line(RunResult result) {
         return String.format(
                 Locale.ROOT,
                 "seed %d: hash %016x, %d events, %.3f simulated s, %d strikes, %d crashes, %d operations, %s; %s",

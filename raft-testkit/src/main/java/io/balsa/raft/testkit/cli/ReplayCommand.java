@@ -7,6 +7,7 @@ import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.sweep.Verdict;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -78,7 +79,7 @@ final class ReplayCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         SequenceDiagram diagram = new SequenceDiagram(plan.size(), last);
         Trace trace = mermaid ? diagram : new TextTrace(out, messages);
-        ClusterRun.Result result = new ClusterRun(
+        RunResult result = new ClusterRun(
                         plan,
                         scenario.map(Scenario::decisions).orElseGet(() -> new SeededDecisions(plan)),
                         new RegisterWorkload(plan),
@@ -101,7 +102,7 @@ final class ReplayCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--hosts needs --seed and does not support --mermaid");
         }
         PrintWriter out = spec.commandLine().getOut();
-        ClusterRun.Result result = program.hostStack
+        RunResult result = program.hostStack
                 .runs()
                 .apply(what.seed.get(), Optional.of(new TextTrace(out, messages)))
                 .run();

@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.sweep.Verdict;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,7 +36,7 @@ final class RunCommand implements Callable<Integer> {
         Plan plan = Plan.of(seed);
         out.println("options: " + plan);
         ClusterRun run = new ClusterRun(plan);
-        ClusterRun.Result result = (inSteps ? run.inSteps() : run).run();
+        RunResult result = (inSteps ? run.inSteps() : run).run();
         out.println(Findings.line(result));
         result.violation()
                 .ifPresent(found ->

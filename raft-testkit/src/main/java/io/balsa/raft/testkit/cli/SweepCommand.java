@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.cli;
 import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.sweep.Sweep;
 import io.balsa.raft.testkit.sweep.SweepResult;
-import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -89,7 +89,7 @@ final class SweepCommand implements Callable<Integer> {
         return new Sweep.Listener() {
 
             @Override
-            public void onRun(ClusterRun.Result result) {
+            public void onRun(RunResult result) {
                 if (verbose) {
                     progress.clear();
                     out.println(Findings.line(result));

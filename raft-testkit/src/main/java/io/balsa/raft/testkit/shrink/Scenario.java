@@ -9,6 +9,7 @@ import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.Collections;
 import java.util.List;
@@ -79,7 +80,7 @@ public record Scenario(
     }
 
     /** Runs the scenario. */
-    public ClusterRun.Result run(Function<Plan, Workload> workloads, Optional<Trace> trace) {
+    public RunResult run(Function<Plan, Workload> workloads, Optional<Trace> trace) {
         return new ClusterRun(plan, decisions(), workloads.apply(plan), trace).run();
     }
 

@@ -10,6 +10,7 @@ import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class Shrinker {
      * @param runs the number of runs tried
      * @param complete whether it is minimal; false if a limit was reached first
      */
-    public record Shrunk(Scenario scenario, ClusterRun.Result result, int runs, boolean complete) {}
+    public record Shrunk(Scenario scenario, RunResult result, int runs, boolean complete) {}
 
     private static final int MAX_ROUNDS = 5;
     private static final long LEAST_CHAOS_NANOS = 100_000_000L;
@@ -77,13 +78,13 @@ public final class Shrinker {
     /** Runs a plan and records its decisions. */
     public static Recorded record(Plan plan, Workload workload) {
         RecordedDecisions recorder = new RecordedDecisions(new SeededDecisions(plan));
-        ClusterRun.Result result = new ClusterRun(plan, recorder, workload, Optional.empty()).run();
+        RunResult result = new ClusterRun(plan, recorder, workload, Optional.empty()).run();
         String expects = result.violation().map(found -> found.invariant()).orElse("");
         return new Recorded(recorder.scenario(plan, expects, result.simulatedNanos()), result);
     }
 
     /** A recorded run. */
-    public record Recorded(Scenario scenario, ClusterRun.Result result) {}
+    public record Recorded(Scenario scenario, RunResult result) {}
 
     /**
      * Minimizes the run of this plan.
@@ -108,7 +109,7 @@ public final class Shrinker {
 
         private final NetworkProfile networkProfile; // of the failing run
         private Scenario best;
-        private ClusterRun.Result result;
+        private RunResult result;
 
         Search(Recorded failing) {
             best = failing.scenario;
@@ -160,7 +161,7 @@ public final class Shrinker {
             }
             runs++;
             RecordedDecisions recorder = new RecordedDecisions(candidate.decisions());
-            ClusterRun.Result its = new ClusterRun(
+            RunResult its = new ClusterRun(
                             candidate.plan(), recorder, workloads.apply(candidate.plan()), Optional.empty())
                     .run();
             boolean same = its.violation()

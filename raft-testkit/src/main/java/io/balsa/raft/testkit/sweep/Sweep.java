@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.sweep;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Optional;
@@ -21,14 +22,14 @@ public final class Sweep {
     @FunctionalInterface
     public interface Engine {
 
-        ClusterRun.Result run(long seed);
+        RunResult run(long seed);
     }
 
     /** Observes a sweep. */
     public interface Listener {
 
         /** Called for each finished run, in seed order, on any thread but never concurrently. */
-        default void onRun(ClusterRun.Result result) {}
+        default void onRun(RunResult result) {}
 
         /** Called for a failed run after {@link #onRun}, or instead of it if the run has no result. */
         default void onFailure(Failure failure) {}
@@ -140,7 +141,7 @@ public final class Sweep {
     }
 
     private SweepTotals.Outcome outcome(long seed) {
-        ClusterRun.Result result;
+        RunResult result;
         try {
             result = engine.run(seed);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
@@ -149,7 +150,7 @@ public final class Sweep {
         }
         Optional<Failure> failure = result.violation().map(found -> failure(result, found));
         if (failure.isEmpty() && isRunTwice(seed)) {
-            ClusterRun.Result again = engine.run(seed);
+            RunResult again = engine.run(seed);
             if (again.hash() != result.hash() || again.events() != result.events()) {
                 failure = Optional.of(failure(result, new Violation("A2", describeMismatch(result, again))));
             }
@@ -157,11 +158,11 @@ public final class Sweep {
         return new SweepTotals.Outcome(Optional.of(result), failure);
     }
 
-    private static Failure failure(ClusterRun.Result result, Violation violation) {
+    private static Failure failure(RunResult result, Violation violation) {
         return new Failure(result.plan(), result.events(), result.simulatedNanos(), violation);
     }
 
-    private static String describeMismatch(ClusterRun.Result one, ClusterRun.Result other) {
+    private static String describeMismatch(RunResult one, RunResult other) {
         return String.format(
                 "two runs of the same seed differ: hash %016x after %d events, and %016x after %d",
                 one.hash(), one.events(), other.hash(), other.events());

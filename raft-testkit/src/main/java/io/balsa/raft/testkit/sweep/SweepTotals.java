@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.sweep;
 
 import io.balsa.raft.testkit.coverage.Coverage;
-import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ final class SweepTotals {
      *
      * @param result its result, unless an exception escaped
      */
-    record Outcome(Optional<ClusterRun.Result> result, Optional<Failure> failure) {
+    record Outcome(Optional<RunResult> result, Optional<Failure> failure) {
 
         static Outcome escaped(Failure failure) {
             return new Outcome(Optional.empty(), Optional.of(failure));

@@ -25,29 +25,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class ClusterRun {
 
-    /**
-     * The outcome of a run.
-     *
-     * @param hash equal for two runs with the same events
-     * @param events the number of events executed
-     * @param simulatedNanos the duration in virtual time
-     * @param committed the index of the last committed entry
-     * @param scheduledFaults the number of scheduled faults that hit a server
-     * @param crashes the number of process and machine crashes
-     * @param violation the violation found, if any
-     */
-    public record Result(
-            Plan plan,
-            long hash,
-            long events,
-            long simulatedNanos,
-            long committed,
-            int scheduledFaults,
-            int crashes,
-            Answers answers,
-            Coverage coverage,
-            Optional<Violation> violation) {}
-
     private static final int FULL_CHECK_INTERVAL = 64; // in events
 
     private final Plan plan;
@@ -118,7 +95,7 @@ public final class ClusterRun {
     }
 
     /** Runs until the end or the first violation. */
-    public Result run() {
+    public RunResult run() {
         Optional<Violation> violation = Optional.empty();
         try {
             chaos();
@@ -133,7 +110,7 @@ public final class ClusterRun {
         }
         counters.finish();
         countAnswers(workload.ledger().answers());
-        return new Result(
+        return new RunResult(
                 plan,
                 world.hash(),
                 world.happened(),

@@ -2,27 +2,28 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.testkit.plan.Fault;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 
 /** A set of links that drop all messages until the cut is healed. Several cuts may include the same link. */
 final class Cut {
 
     private final Fault shape;
-    private final SimulatedServer victim;
+    private final BooleanSupplier victimLeads;
     private final BitSet links = new BitSet();
     private boolean stoppedAny;
 
-    Cut(Fault shape, SimulatedServer victim) {
+    Cut(Fault shape, BooleanSupplier victimLeads) {
         this.shape = shape;
-        this.victim = victim;
+        this.victimLeads = victimLeads;
     }
 
     Fault shape() {
         return shape;
     }
 
-    /** The server that this cut targets. Not every cut has one. */
-    SimulatedServer victim() {
-        return victim;
+    /** Whether the server that this cut targets is leading now. */
+    boolean victimLeads() {
+        return victimLeads.getAsBoolean();
     }
 
     /** Cuts a link, in one direction. */

@@ -30,12 +30,12 @@ public final class HostRun {
     }
 
     /** Runs a seed without a trace. */
-    public static ClusterRun.Result run(long seed) {
+    public static RunResult run(long seed) {
         return new HostRun(seed, Optional.empty()).run();
     }
 
     /** Runs until the end or the first violation. */
-    public ClusterRun.Result run() {
+    public RunResult run() {
         cluster.coverage.count(HostCounter.RUNS);
         Optional<Violation> violation = Optional.empty();
         try {
@@ -46,7 +46,7 @@ public final class HostRun {
             violation = Optional.of(FailureCauses.asViolation(current, e));
         }
         World world = cluster.world;
-        return new ClusterRun.Result(
+        return new RunResult(
                 cluster.plan,
                 world.hash(),
                 world.happened(),

@@ -143,7 +143,7 @@ final class LivenessPhase {
      */
     private void isolateCore() {
         boolean deaf = mayKeepSending();
-        Cut cut = new Cut(deaf ? Fault.DEAFNESS : Fault.SPLIT, core.get(0));
+        Cut cut = new Cut(deaf ? Fault.DEAFNESS : Fault.SPLIT, core.get(0)::leads);
         for (SimulatedServer server : run.servers()) {
             boolean isInCore = core.contains(server);
             if (!isInCore && server.isUp() && draws.nextBoolean()) {
@@ -345,7 +345,7 @@ final class LivenessPhase {
         if (!canProgressWithout(deaf)) {
             return;
         }
-        Cut cut = new Cut(Fault.DEAFNESS, deaf);
+        Cut cut = new Cut(Fault.DEAFNESS, deaf::leads);
         for (SimulatedServer other : run.servers()) {
             cut.add(SimulatedNetwork.link(other.number(), deaf.number()));
         }

@@ -40,7 +40,7 @@ final class Partitions {
 
     /** Leaves the victim connected to only one other server for the given time. */
     void leaveTo(SimulatedServer last, SimulatedServer victim, long nanos) {
-        Cut cut = new Cut(Fault.ISOLATION, victim);
+        Cut cut = new Cut(Fault.ISOLATION, victim::leads);
         for (SimulatedServer other : servers) {
             if (!other.equals(victim) && !other.equals(last)) {
                 cut.add(SimulatedNetwork.link(victim.number(), other.number()));
@@ -56,7 +56,7 @@ final class Partitions {
 
     /** Partitions a server until the returned cut is healed. */
     Cut cutOff(SimulatedServer victim) {
-        Cut cut = new Cut(Fault.ISOLATION, victim);
+        Cut cut = new Cut(Fault.ISOLATION, victim::leads);
         for (SimulatedServer other : servers) {
             if (!other.equals(victim)) {
                 cut.add(SimulatedNetwork.link(victim.number(), other.number()));
@@ -77,7 +77,7 @@ final class Partitions {
     }
 
     private Cut cutOf(ScheduledFault scheduled, int victim, Draws chance) {
-        Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1));
+        Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1)::leads);
         int size = servers.size();
         int[] places = shuffled(size, victim, chance);
         int smaller = 1 + chance.nextInt(Math.max(1, size / 2));

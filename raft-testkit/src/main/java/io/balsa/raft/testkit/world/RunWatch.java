@@ -306,7 +306,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
             case BRIDGE -> coverage.count(Counter.BRIDGES);
             case RING -> coverage.count(Counter.RINGS);
             case ISOLATION -> {
-                if (cut.victim().leads()) {
+                if (cut.victimLeads()) {
                     coverage.count(Counter.LEADERS_ISOLATED);
                 }
             }

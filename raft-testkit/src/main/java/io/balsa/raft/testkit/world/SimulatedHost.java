@@ -65,7 +65,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     SimulatedHost(HostCluster cluster, int number) {
         this.cluster = cluster;
         this.number = number;
-        member = LifecycleCluster.member(number);
+        member = Member.of(number, SimulatedNetwork.address(number, 0));
         draws = Draws.stream(cluster.plan.seed(), "host " + number);
         faults = new ServerDisk(draws);
         disk = new SimulatedDisk("disk of host " + number, faults);

@@ -10,6 +10,7 @@ import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ class ScenarioTest {
         Shrinker.Recorded recorded = Shrinker.record(Plan.of(seed), new RegisterWorkload(Plan.of(seed)));
 
         Scenario read = ScenarioText.read(ScenarioText.write(recorded.scenario(), "seed " + seed));
-        ClusterRun.Result again = read.run(RegisterWorkload::new, Optional.empty());
+        RunResult again = read.run(RegisterWorkload::new, Optional.empty());
 
         assertThat(again.hash()).isEqualTo(recorded.result().hash());
         assertThat(again.hash()).isEqualTo(new ClusterRun(seed).run().hash());

@@ -6,7 +6,7 @@ import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
-import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -35,7 +35,7 @@ class ShrinkerTest {
     @Test
     @DisplayName("minimizes a failing run, which still fails for the same reason")
     void makesSmall() {
-        ClusterRun.Result failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
+        RunResult failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(failed.violation()).as("without any strike").isEmpty();
         List<String> told = new ArrayList<>();
@@ -48,7 +48,7 @@ class ShrinkerTest {
                 .extracting(scheduled -> scheduled.fault().isCrash())
                 .contains(true);
         assertThat(told).isNotEmpty();
-        ClusterRun.Result again = ScenarioText.read(ScenarioText.write(shrunk.scenario(), "small"))
+        RunResult again = ScenarioText.read(ScenarioText.write(shrunk.scenario(), "small"))
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(again.hash()).isEqualTo(shrunk.result().hash());
         assertThat(again.violation().orElseThrow().invariant())

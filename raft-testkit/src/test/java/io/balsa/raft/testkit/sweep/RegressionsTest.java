@@ -6,6 +6,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ class RegressionsTest {
     void snapshotSyncStillFails(String role) throws IOException {
         String text = Files.readString(resource("scenarios/" + role + "-fails-to-sync-snapshot.scenario"));
 
-        ClusterRun.Result result = ScenarioText.read(text).run(RegisterWorkload::new, Optional.empty());
+        RunResult result = ScenarioText.read(text).run(RegisterWorkload::new, Optional.empty());
 
         assertThat(result.coverage().of(Counter.RECEPTION_SYNC_FAILURES)).isPositive();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.world.ClusterRun;
+import io.balsa.raft.testkit.world.RunResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +124,7 @@ class SweepTest {
     @Test
     @DisplayName("without violations but with too little coverage falls short")
     void noticesIdleness() {
-        ClusterRun.Result idle = new ClusterRun(1).run();
+        RunResult idle = new ClusterRun(1).run();
 
         SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> idle, NOBODY).run();
 
@@ -154,13 +155,13 @@ class SweepTest {
 
     private static Sweep.Engine everyFifthFails() {
         return seed -> {
-            ClusterRun.Result result = new ClusterRun(seed).run();
+            RunResult result = new ClusterRun(seed).run();
             return seed % 5 != 0 ? result : failed(result);
         };
     }
 
-    private static ClusterRun.Result failed(ClusterRun.Result result) {
-        return new ClusterRun.Result(
+    private static RunResult failed(RunResult result) {
+        return new RunResult(
                 result.plan(),
                 result.hash(),
                 result.events(),
@@ -176,7 +177,7 @@ class SweepTest {
     private static Sweep.Listener into(List<String> told) {
         return new Sweep.Listener() {
             @Override
-            public void onRun(ClusterRun.Result result) {
+            public void onRun(RunResult result) {
                 told.add("run " + result.plan().seed());
             }
 

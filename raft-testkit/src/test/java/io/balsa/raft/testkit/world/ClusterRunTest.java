@@ -27,8 +27,8 @@ class ClusterRunTest {
     @DisplayName("repeats its run for the same seed")
     void isDeterministic() {
         for (long seed = 1; seed <= 5; seed++) {
-            ClusterRun.Result first = new ClusterRun(seed).run();
-            ClusterRun.Result second = new ClusterRun(seed).run();
+            RunResult first = new ClusterRun(seed).run();
+            RunResult second = new ClusterRun(seed).run();
 
             assertThat(second.hash()).as("seed %d", seed).isEqualTo(first.hash());
         }
@@ -38,8 +38,8 @@ class ClusterRunTest {
     @DisplayName("gives the same run however often its servers are compared")
     void isTheSameInSteps() {
         for (long seed = 1; seed <= 5; seed++) {
-            ClusterRun.Result fast = new ClusterRun(seed).run();
-            ClusterRun.Result inSteps = new ClusterRun(seed).inSteps().run();
+            RunResult fast = new ClusterRun(seed).run();
+            RunResult inSteps = new ClusterRun(seed).inSteps().run();
 
             assertThat(inSteps.violation()).as("seed %d", seed).isEmpty();
             assertThat(inSteps.hash()).as("seed %d", seed).isEqualTo(fast.hash());
@@ -60,7 +60,7 @@ class ClusterRunTest {
                 .limit(5)
                 .toList();
         for (Plan plan : plans) {
-            ClusterRun.Result result = new ClusterRun(plan).run();
+            RunResult result = new ClusterRun(plan).run();
 
             assertThat(result.violation()).as("seed %d", plan.seed()).isEmpty();
             assertThat(result.coverage().of(Counter.OPERATIONS_UNKNOWN))
@@ -81,7 +81,7 @@ class ClusterRunTest {
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan = Plan.of(seed, 5).with(EnumSet.of(fault));
 
-            ClusterRun.Result result = new ClusterRun(plan).run();
+            RunResult result = new ClusterRun(plan).run();
 
             assertThat(result.violation()).as("seed %d", seed).isEmpty();
             coverage.add(result.coverage());

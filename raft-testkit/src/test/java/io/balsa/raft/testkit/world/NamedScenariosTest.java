@@ -136,7 +136,7 @@ class NamedScenariosTest {
         Cut[] cut = new Cut[1];
         at(10, () -> {
             both.addAll(List.of(leader(), follower()));
-            cut[0] = new Cut(Fault.ISOLATION, follower());
+            cut[0] = new Cut(Fault.ISOLATION, follower()::leads);
             for (SimulatedServer other : run.servers()) {
                 cut[0].add(SimulatedNetwork.link(other.number(), follower().number()));
                 cut[0].add(SimulatedNetwork.link(follower().number(), other.number()));

@@ -30,7 +30,7 @@ class OperatorTest {
             Plan plan =
                     Plan.of(seed, 3).with(NetworkProfile.FAIR).with(faults).with(new OperatorProfile(2, acts, OFTEN));
 
-            ClusterRun.Result result = new ClusterRun(plan).run();
+            RunResult result = new ClusterRun(plan).run();
 
             assertThat(result.violation()).as("seed %d", seed).isEmpty();
             coverage.add(result.coverage());
@@ -87,7 +87,7 @@ class OperatorTest {
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan = Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), OFTEN));
 
-            ClusterRun.Result first = new ClusterRun(plan).run();
+            RunResult first = new ClusterRun(plan).run();
 
             assertThat(new ClusterRun(plan).run().hash()).as("seed %d", seed).isEqualTo(first.hash());
             assertThat(new ClusterRun(plan).inSteps().run().hash())

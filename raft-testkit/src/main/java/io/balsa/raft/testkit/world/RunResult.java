@@ -1,0 +1,30 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.workload.Answers;
+import java.util.Optional;
+
+/**
+ * The outcome of a run.
+ *
+ * @param hash equal for two runs with the same events
+ * @param events the number of events executed
+ * @param simulatedNanos the duration in virtual time
+ * @param committed the index of the last committed entry
+ * @param scheduledFaults the number of scheduled faults that hit a server
+ * @param crashes the number of process and machine crashes
+ * @param violation the violation found, if any
+ */
+public record RunResult(
+        Plan plan,
+        long hash,
+        long events,
+        long simulatedNanos,
+        long committed,
+        int scheduledFaults,
+        int crashes,
+        Answers answers,
+        Coverage coverage,
+        Optional<Violation> violation) {}
