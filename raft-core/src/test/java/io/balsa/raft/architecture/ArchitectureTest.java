@@ -165,15 +165,32 @@ final class ArchitectureTest {
                 Map.of("io", low, "directory", low, "snapshot", high, "log", high, "shared", high));
     }
 
+    /** Every kind of run builds on the world. A cluster run also plays the scenarios. */
+    @Test
+    void simulatorPackagesImportInOneDirection() {
+        Map<String, Set<String>> allowed = Map.of(
+                "world", Set.of(),
+                "scenario", Set.of("world"),
+                "cluster", Set.of("world", "scenario"),
+                "host", Set.of("world"));
+
+        assertImports("raft-testkit", ROOT + ".testkit", String.join("|", allowed.keySet()), allowed);
+    }
+
+    private static void assertImports(String module, String base, Map<String, Set<String>> allowed) {
+        assertImports(module, base, "[A-Za-z]+", allowed);
+    }
+
     /**
      * Checks the subpackages of another module, from its sources because its classes are built later.
      *
+     * @param names a pattern for the subpackages and types of {@code base} that the rule covers
      * @param allowed for each subpackage of {@code base}, the subpackages and types of {@code base} that it may import
      */
-    private static void assertImports(String module, String base, Map<String, Set<String>> allowed) {
-        Pattern below = Pattern.compile(Pattern.quote(base) + "[.]([A-Za-z]+)");
+    private static void assertImports(String module, String base, String names, Map<String, Set<String>> allowed) {
+        Pattern below = Pattern.compile(Pattern.quote(base) + "[.](" + names + ")");
         List<SourceFile> files = SourceFile.ofModule(SourceFile.reactorRoot(), module, "src/main/java").stream()
-                .filter(file -> file.packageName().startsWith(base + "."))
+                .filter(file -> below.matcher(file.packageName()).lookingAt())
                 .toList();
 
         assertThat(files).isNotEmpty();

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
@@ -9,7 +10,6 @@ import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.workload.Answers;
 import io.balsa.raft.testkit.workload.CommandWorkload;
 import io.balsa.raft.testkit.workload.UserFault;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import java.time.Duration;
 import java.util.ArrayList;

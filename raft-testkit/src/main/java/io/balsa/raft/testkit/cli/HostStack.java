@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.cli;
 
-import io.balsa.raft.testkit.world.HostRun;
+import io.balsa.raft.testkit.host.HostRun;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -1,12 +1,12 @@
 package io.balsa.raft.testkit.cli;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.shrink.Scenario;
 import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.sweep.Verdict;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
 import java.io.IOException;

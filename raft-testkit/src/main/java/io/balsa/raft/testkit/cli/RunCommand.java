@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.cli;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.sweep.Verdict;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.shrink;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.ClientStep;
 import io.balsa.raft.testkit.plan.Decisions;
@@ -8,7 +9,6 @@ import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.workload.Workload;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.sweep;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

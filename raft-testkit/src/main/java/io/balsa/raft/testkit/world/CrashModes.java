@@ -5,7 +5,7 @@ import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import java.util.List;
 
 /** Draws how much unsynced data survives a crash. */
-final class CrashModes {
+public final class CrashModes {
 
     private static final List<Crash> ALL = List.of(Crash.values());
     private static final List<Crash> TORN =
@@ -14,12 +14,12 @@ final class CrashModes {
     private CrashModes() {}
 
     /** Draws any crash mode. */
-    static Crash any(Draws draws) {
+    public static Crash any(Draws draws) {
         return ALL.get(draws.nextInt(ALL.size()));
     }
 
     /** Draws a mode for a power cut during a write, usually one that tears the write. */
-    static Crash torn(Draws draws) {
+    public static Crash torn(Draws draws) {
         return draws.nextBoolean() ? TORN.get(draws.nextInt(TORN.size())) : any(draws);
     }
 }

@@ -5,29 +5,29 @@ import java.util.BitSet;
 import java.util.function.BooleanSupplier;
 
 /** A set of links that drop all messages until the cut is healed. Several cuts may include the same link. */
-final class Cut {
+public final class Cut {
 
     private final Fault shape;
     private final BooleanSupplier victimLeads;
     private final BitSet links = new BitSet();
     private boolean stoppedAny;
 
-    Cut(Fault shape, BooleanSupplier victimLeads) {
+    public Cut(Fault shape, BooleanSupplier victimLeads) {
         this.shape = shape;
         this.victimLeads = victimLeads;
     }
 
-    Fault shape() {
+    public Fault shape() {
         return shape;
     }
 
     /** Whether the server that this cut targets is leading now. */
-    boolean victimLeads() {
+    public boolean victimLeads() {
         return victimLeads.getAsBoolean();
     }
 
     /** Cuts a link, in one direction. */
-    void add(int link) {
+    public void add(int link) {
         links.set(link);
     }
 

@@ -5,12 +5,12 @@ import io.balsa.raft.testkit.oracle.Violation;
 import java.util.Optional;
 
 /** Classifies the failure that stopped a node. */
-final class FailureCauses {
+public final class FailureCauses {
 
     private FailureCauses() {}
 
     /** The oracle's violation behind this failure, if any. */
-    static Optional<Violation> violationIn(Throwable cause) {
+    public static Optional<Violation> violationIn(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof Violation found) {
                 return Optional.of(found);
@@ -20,14 +20,14 @@ final class FailureCauses {
     }
 
     /** The violation behind a failure, or else A1, with the place where it happened. */
-    static Violation asViolation(Object where, Throwable cause) {
+    public static Violation asViolation(Object where, Throwable cause) {
         return violationIn(cause)
                 .map(found -> new Violation(found.invariant(), where + ": " + found.detail(), cause))
                 .orElseGet(() -> new Violation("A1", where + ": " + cause, cause));
     }
 
     /** Whether the storage caused this failure. */
-    static boolean isStorageFailure(Throwable cause) {
+    public static boolean isStorageFailure(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof StorageException) {
                 return true;

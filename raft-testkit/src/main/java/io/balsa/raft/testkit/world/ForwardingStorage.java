@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Passes every call to another storage. */
-abstract class ForwardingStorage implements Storage {
+public abstract class ForwardingStorage implements Storage {
 
     private final Storage delegate;
 
-    ForwardingStorage(Storage delegate) {
+    public ForwardingStorage(Storage delegate) {
         this.delegate = delegate;
     }
 
@@ -109,7 +109,7 @@ abstract class ForwardingStorage implements Storage {
     }
 
     /** All entries of the log that was just opened. */
-    final List<EntryRun> entriesOf(StoredState found) {
+    public final List<EntryRun> entriesOf(StoredState found) {
         long first = found.base().index() + 1;
         long last = found.last().index();
         return last < first ? List.of() : read(first, last, Integer.MAX_VALUE);

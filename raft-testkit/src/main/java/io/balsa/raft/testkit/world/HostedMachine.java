@@ -21,7 +21,7 @@ import java.util.Optional;
  * A workload's state machine with the capabilities that the plan adds to it. The node detects capabilities by type, so each combination
  * is a type of its own, composed of the interfaces below.
  */
-record HostedMachine(
+public record HostedMachine(
         StateMachine machine,
         Runnable onCaptured,
         Optional<SimulatedDatabase.Connection> database,
@@ -29,7 +29,7 @@ record HostedMachine(
         Coverage coverage) {
 
     /** The state machine for a node that applies one command at a time. */
-    StateMachine unbatched() {
+    public StateMachine unbatched() {
         if (database.isPresent()) {
             return checkpoints.isPresent() ? new DurableWithFiles(this) : new DurableBasic(this);
         }
@@ -37,7 +37,7 @@ record HostedMachine(
     }
 
     /** The state machine for a node that calls {@link BatchStateMachine#applyAll}. */
-    StateMachine batched() {
+    public StateMachine batched() {
         if (database.isPresent()) {
             return checkpoints.isPresent() ? new DurableBatchedWithFiles(this) : new DurableBatched(this);
         }

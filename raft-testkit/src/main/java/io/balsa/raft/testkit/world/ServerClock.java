@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.runtime.agent.Clock;
 
 /** A server's monotonic clock, with an arbitrary origin and a constant drift. */
-final class ServerClock implements Clock {
+public final class ServerClock implements Clock {
 
     private static final long MILLION = 1_000_000;
 
@@ -12,7 +12,7 @@ final class ServerClock implements Clock {
     private final int ppm;
 
     /** Creates a clock that runs fast by {@code ppm} parts per million. */
-    ServerClock(World world, long originNanos, int ppm) {
+    public ServerClock(World world, long originNanos, int ppm) {
         this.world = world;
         this.originNanos = originNanos;
         this.ppm = ppm;
@@ -25,7 +25,7 @@ final class ServerClock implements Clock {
     }
 
     /** The minimum virtual time in which this clock advances by this amount. */
-    long worldNanos(long nanos) {
+    public long worldNanos(long nanos) {
         return nanos >= Long.MAX_VALUE / 2 ? nanos : nanos - nanos / (MILLION + ppm) * ppm + 1;
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults into a server's disk. An armed fault fires once, at the next matching operation. */
-final class ServerDisk implements SimulatedDisk.Faults {
+public final class ServerDisk implements SimulatedDisk.Faults {
 
     private final Draws draws;
     private boolean syncFails;
@@ -30,66 +30,66 @@ final class ServerDisk implements SimulatedDisk.Faults {
     private boolean renamedReceived;
     private boolean receptionHasFailed;
 
-    ServerDisk(Draws draws) {
+    public ServerDisk(Draws draws) {
         this.draws = draws;
     }
 
     /** The next sync fails. */
-    void failSync() {
+    public void failSync() {
         syncFails = true;
     }
 
     /** Whether the directory sync that publishes the next received snapshot fails. {@link #endFaults} does not reset it. */
-    void failReception(boolean fails) {
+    public void failReception(boolean fails) {
         receptionFails = fails;
     }
 
-    boolean hasFailedReception() {
+    public boolean hasFailedReception() {
         return receptionHasFailed;
     }
 
     /** Arms an I/O error after this many operations. */
-    void failAfter(int operations) {
+    public void failAfter(int operations) {
         operationsToError = operations;
     }
 
     /** Arms a power cut after this many operations. */
-    void cutPowerAfter(int operations) {
+    public void cutPowerAfter(int operations) {
         operationsToCut = operations;
     }
 
     /** Whether the power was cut, so that the machine is about to crash. */
-    boolean isPowerless() {
+    public boolean isPowerless() {
         return powerless;
     }
 
     /** Arms a power cut between the write of the term and vote and the write of the entries of the same batch. */
-    void cutPowerAfterHardState() {
+    public void cutPowerAfterHardState() {
         cutsAfterHardState = true;
     }
 
     /** Arms a power cut during a write of the term and vote. */
-    void cutPowerInHardState() {
+    public void cutPowerInHardState() {
         cutsInHardState = true;
     }
 
     /** Arms a power cut during a write of entries. */
-    void cutPowerInLog() {
+    public void cutPowerInLog() {
         cutsInLog = true;
     }
 
     /** Arms a power cut in the directory sync that publishes the nth snapshot from now. */
-    void cutPowerInPublication(int nth) {
+    public void cutPowerInPublication(int nth) {
         publicationsToCut = nth;
     }
 
     /** Arms a power cut for when the database reaches this step. */
-    void cutPowerAt(SimulatedDatabase.Step step) {
+    public void cutPowerAt(SimulatedDatabase.Step step) {
         cutStep = step;
     }
 
     /** The database is at this step. Returns whether the next operation therefore cuts the power. */
-    boolean reaches(SimulatedDatabase.Step step) {
+    public boolean reaches(SimulatedDatabase.Step step) {
         if (step != cutStep) {
             return false;
         }
@@ -99,7 +99,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Disarms pending faults. Those that have fired keep their effect. */
-    void endFaults() {
+    public void endFaults() {
         publicationsToCut = 0;
         cutStep = null;
         syncFails = false;
@@ -111,7 +111,7 @@ final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Resets the state that belongs to one process. */
-    void restarted() {
+    public void restarted() {
         hit = false;
         syncHasFailed = false;
         receptionHasFailed = false;
@@ -121,27 +121,27 @@ final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Marks the end of a batch of writes. */
-    void onSynced() {
+    public void onSynced() {
         wroteHardState = false;
     }
 
     /** Whether a fault has fired in this incarnation, so that the node may stop. */
-    boolean hasHit() {
+    public boolean hasHit() {
         return hit;
     }
 
     /** Whether the power was cut after the term and vote were written and before the entries of the same batch. */
-    boolean wentBetweenWrites() {
+    public boolean wentBetweenWrites() {
         return betweenWrites;
     }
 
     /** Whether a sync of this process has failed. */
-    boolean hasFailedSync() {
+    public boolean hasFailedSync() {
         return syncHasFailed;
     }
 
     /** Runs an access that is not the node's, so that it uses up no armed fault. */
-    <T> T withoutFaults(Supplier<T> access) {
+    public <T> T withoutFaults(Supplier<T> access) {
         boolean before = suspended;
         suspended = true;
         try {

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
  * Presents a state machine's stream snapshots as file sets on its server's disk, for one incarnation. The stream is cut from its end,
  * where the padding is, so most files are equal across snapshots and servers, while some reuse a name for other content.
  */
-final class SimulatedCheckpoints {
+public final class SimulatedCheckpoints {
 
     private static final String DIRECTORY = "checkpoint";
     private static final String STAGED = "staged";
@@ -41,12 +41,12 @@ final class SimulatedCheckpoints {
     private final Coverage coverage;
     private final Map<String, byte[]> written = new TreeMap<>();
 
-    SimulatedCheckpoints(SimulatedDisk disk, BooleanSupplier diskFull, Coverage coverage) {
+    public SimulatedCheckpoints(SimulatedDisk disk, BooleanSupplier diskFull, Coverage coverage) {
         this(disk, DIRECTORY, diskFull, coverage);
     }
 
     /** For one of several state machines on a disk, each with a directory of its own. */
-    SimulatedCheckpoints(SimulatedDisk disk, String path, BooleanSupplier diskFull, Coverage coverage) {
+    public SimulatedCheckpoints(SimulatedDisk disk, String path, BooleanSupplier diskFull, Coverage coverage) {
         this.path = path;
         directory = disk.directory(path);
         this.diskFull = diskFull;
@@ -54,7 +54,7 @@ final class SimulatedCheckpoints {
     }
 
     /** Whether the store holds part of a file set although an older release would open it, and delete the set as corrupt. */
-    static boolean hasFilesInOldFormat(Disk store) {
+    public static boolean hasFilesInOldFormat(Disk store) {
         try {
             if (store.list().stream().noneMatch(name -> name.startsWith("file-"))) {
                 return false;

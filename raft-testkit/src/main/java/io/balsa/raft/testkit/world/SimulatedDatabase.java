@@ -22,17 +22,17 @@ import java.util.function.Consumer;
  * A transactional store for the data of any state machine with stream snapshots, and for the library's records. It never syncs, so a
  * crash may lose any suffix of its transactions, whatever the log keeps. It checks that the node uses it as documented (P3).
  */
-final class SimulatedDatabase {
+public final class SimulatedDatabase {
 
     /** Where the power can fail. All but the first are the steps of a restore or a clear, in order. */
-    enum Step {
+    public enum Step {
         COMMIT(Counter.CRASHES_IN_TRANSACTION),
         RESTORE_BEGUN(Counter.CRASHES_BEFORE_RESTORE),
         RECORDS_DROPPED(Counter.CRASHES_WITHOUT_RECORDS),
         DATA_REPLACED(Counter.CRASHES_WITH_RESTORED_DATA),
         RECORDS_REPLACED(Counter.CRASHES_AFTER_RESTORE);
 
-        final Counter crashes;
+        public final Counter crashes;
 
         Step(Counter crashes) {
             this.crashes = crashes;
@@ -51,21 +51,21 @@ final class SimulatedDatabase {
     private final List<Transaction> transactions = new ArrayList<>();
     private final Draws draws;
 
-    SimulatedDatabase(Draws draws) {
+    public SimulatedDatabase(Draws draws) {
         this.draws = draws;
     }
 
     /** The number of committed transactions. */
-    int size() {
+    public int size() {
         return transactions.size();
     }
 
     /** Loses all transactions after the first {@code kept}. */
-    void truncate(int kept) {
+    public void truncate(int kept) {
         transactions.subList(kept, size()).clear();
     }
 
-    Map<Long, byte[]> records() {
+    public Map<Long, byte[]> records() {
         Map<Long, byte[]> records = new TreeMap<>();
         for (Transaction transaction : transactions) {
             if (transaction.changes.replacesAll()) {
@@ -78,7 +78,7 @@ final class SimulatedDatabase {
     }
 
     /** The committed data, as the state machine's snapshot. The database must not be empty. */
-    InputStream data() {
+    public InputStream data() {
         return read(transactions.get(size() - 1).data);
     }
 
@@ -93,12 +93,12 @@ final class SimulatedDatabase {
     }
 
     /** Connects a new state machine, whose snapshot writers must be reusable. {@code onStep} throws to inject a fault. */
-    Connection connect(StateMachine machine, Consumer<Step> onStep) {
+    public Connection connect(StateMachine machine, Consumer<Step> onStep) {
         return new Connection(machine, onStep);
     }
 
     /** One process's use of the database. The state machine's memory is the open transaction. */
-    final class Connection {
+    public final class Connection {
 
         private enum State {
             CLOSED,
@@ -136,7 +136,7 @@ final class SimulatedDatabase {
             state = State.APPLYING;
         }
 
-        void requireIdle(String action) {
+        public void requireIdle(String action) {
             require(state == State.IDLE, action);
         }
 

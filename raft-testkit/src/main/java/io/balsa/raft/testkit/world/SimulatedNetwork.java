@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Carries frames between simulated servers. It loses, duplicates, delays and reorders them, and cuts links in one or
  * both directions. Servers are numbered from 1.
  */
-final class SimulatedNetwork {
+public final class SimulatedNetwork {
 
     /** Observes every message. */
-    interface Watcher {
+    public interface Watcher {
 
         /**
          * The message is about to be delivered.
@@ -79,7 +79,7 @@ final class SimulatedNetwork {
     private boolean fair;
     private long highestDelayedTerm;
 
-    SimulatedNetwork(World world, Fates fates, NetworkProfile networkProfile, int servers, Watcher watcher) {
+    public SimulatedNetwork(World world, Fates fates, NetworkProfile networkProfile, int servers, Watcher watcher) {
         this.world = world;
         this.fates = fates;
         this.watcher = watcher;
@@ -96,12 +96,12 @@ final class SimulatedNetwork {
     }
 
     /** The link from one server to another. */
-    static int link(int from, int to) {
+    public static int link(int from, int to) {
         return from * MAX_SERVERS + to;
     }
 
     /** One of a server's addresses. It listens on all of them until it is {@linkplain #move moved}. */
-    static String address(int server, int place) {
+    public static String address(int server, int place) {
         return SCHEME + server + "/" + place;
     }
 
@@ -124,7 +124,7 @@ final class SimulatedNetwork {
     }
 
     /** Delivers a message now, unless its link is cut. It bears the link's latest stamp: strict nodes drop unstamped frames. */
-    void redeliver(Message message) {
+    public void redeliver(Message message) {
         int link = link((int) message.from().value(), (int) message.to().value());
         ByteBuffer last = Objects.requireNonNullElse(lastFrames[link], ByteBuffer.allocate(0));
         ByteBuffer stamp = last.slice(last.position(), MessageCodec.stampBytes(last));
@@ -134,22 +134,22 @@ final class SimulatedNetwork {
     }
 
     /** Drops all messages on these links until the cut is healed. */
-    void cut(Cut cut) {
+    public void cut(Cut cut) {
         cuts.add(cut);
     }
 
     /** Heals the links of this cut. */
-    void heal(Cut cut) {
+    public void heal(Cut cut) {
         cuts.remove(cut);
     }
 
     /** Whether this cut is still in effect. */
-    boolean isActive(Cut cut) {
+    public boolean isActive(Cut cut) {
         return cuts.contains(cut);
     }
 
     /** Delays all messages on this link for the given time. */
-    void clog(int link, long nanos) {
+    public void clog(int link, long nanos) {
         cloggedUntil[link] = Math.max(cloggedUntil[link], world.nowNanos() + nanos);
     }
 
@@ -157,7 +157,7 @@ final class SimulatedNetwork {
      * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for leadership transfer
      * requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
      */
-    void endFaults() {
+    public void endFaults() {
         if (!fair) {
             System.arraycopy(numbered, 0, lastBeforeHealing, 0, numbered.length);
         }
@@ -167,27 +167,27 @@ final class SimulatedNetwork {
     }
 
     /** The highest term that a message sent before the faults ended has imposed on a receiver since. Vote requests impose none. */
-    long highestDelayedTerm() {
+    public long highestDelayedTerm() {
         return highestDelayedTerm;
     }
 
     /** Whether the network's faults have ended. */
-    boolean isFaultFree() {
+    public boolean isFaultFree() {
         return fair;
     }
 
     /** The transport of a process that is about to start. */
-    Transport transport() {
+    public Transport transport() {
         return new End();
     }
 
     /** Stops delivering to this server's current process. */
-    void disconnect(int server) {
+    public void disconnect(int server) {
         ends[server] = null;
     }
 
     /** Falsely reports to a server that a peer is unreachable. */
-    void alarm(int server, NodeId peer) {
+    public void alarm(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
             end.alarm(peer);
@@ -195,7 +195,7 @@ final class SimulatedNetwork {
     }
 
     /** Falsely reports to a server that a peer's process is gone. */
-    void reportGone(int server, NodeId peer) {
+    public void reportGone(int server, NodeId peer) {
         End end = ends[server];
         if (end != null) {
             end.reportGone(peer);
@@ -206,7 +206,7 @@ final class SimulatedNetwork {
      * Simulates a machine whose server process has ended: it closes its connections and refuses new ones. Peers that
      * can reach it notice, unless the server restarts first.
      */
-    void refuseFor(int server) {
+    public void refuseFor(int server) {
         for (int other = 1; other < ends.length; other++) {
             int link = link(server, other);
             int back = link(other, server);

@@ -93,7 +93,7 @@ public final class World {
     }
 
     /** Whether an event is due by this time. */
-    boolean isDueBy(long nanos) {
+    public boolean isDueBy(long nanos) {
         Event next = earlierQueue().peek();
         return next != null && next.timeNanos <= nanos;
     }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Runs the agents of one process in virtual time. The length of a duty cycle is drawn when the agent is woken, and its
  * work takes effect at the end of the cycle. The other agents therefore keep running while the log agent syncs.
  */
-final class WorldScheduler implements AgentScheduler {
+public final class WorldScheduler implements AgentScheduler {
 
     private static final int MAX_IDLE_CYCLES = 1000;
 
     /** The process whose agents these are. */
-    interface Host {
+    public interface Host {
 
         /** How long the next duty cycle of an agent takes. */
         long cycleNanos(Agent agent);
@@ -40,19 +40,19 @@ final class WorldScheduler implements AgentScheduler {
     private final List<Running> agents = new ArrayList<>();
     private boolean dead;
 
-    WorldScheduler(World world, Host host) {
+    public WorldScheduler(World world, Host host) {
         this.world = world;
         this.host = host;
     }
 
     /** Stops all agents, because the process has ended. */
-    void kill() {
+    public void kill() {
         dead = true;
         agents.forEach(Running::cancelPending);
     }
 
     /** Ends a pause and starts the overdue cycles. */
-    void resume() {
+    public void resume() {
         agents.forEach(Running::resume);
     }
 

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.mutants;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
+import io.balsa.raft.testkit.host.HostRun;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.world.ClusterRun;
-import io.balsa.raft.testkit.world.HostRun;
 import java.util.function.LongFunction;
 
 /**

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.balsa.raft.testkit.sweep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
-import io.balsa.raft.testkit.world.ClusterRun;
 import io.balsa.raft.testkit.world.RunResult;
 import java.io.IOException;
 import java.net.URISyntaxException;

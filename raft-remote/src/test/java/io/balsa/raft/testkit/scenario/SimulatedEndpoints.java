@@ -1,0 +1,137 @@
+package io.balsa.raft.testkit.scenario;
+
+import static io.balsa.raft.testkit.scenario.LifecycleCluster.MILLISECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.remote.GroupQueries;
+import io.balsa.raft.remote.client.Environment;
+import io.balsa.raft.remote.http.Caller;
+import io.balsa.raft.remote.http.Limits;
+import io.balsa.raft.remote.http.Right;
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.protocol.ReplyDecoder;
+import io.balsa.raft.remote.server.Dispatcher;
+import io.balsa.raft.remote.server.Groups;
+import io.balsa.raft.remote.server.RunningBatch;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The client's environment on virtual time. Batches reach the real dispatcher, perhaps late; responses may be lost. */
+final class SimulatedEndpoints implements Environment {
+
+    private static final Caller CALLER = new Caller("client", Set.of(Right.values()), (name, right, group) -> true);
+
+    private final LifecycleCluster cluster;
+    private final Random random;
+    private final Consumer<String> seen;
+    double faultRate = 0;
+
+    SimulatedEndpoints(LifecycleCluster cluster, Random random, Consumer<String> seen) {
+        this.cluster = cluster;
+        this.random = random;
+        this.seen = seen;
+        announce();
+    }
+
+    static URI address(int id) {
+        return URI.create("http://simulated.invalid:" + id);
+    }
+
+    private void announce() {
+        cluster.all()
+                .forEach(each -> each.node()
+                        .clientAddresses()
+                        .announce(address(each.store().id()).toString()));
+        schedule(500 * MILLISECOND, this::announce);
+    }
+
+    @Override
+    public long nanoTime() {
+        return cluster.world().nowNanos() + Long.MAX_VALUE - 8000 * MILLISECOND; // overflows during the run
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        cluster.world().in(delayNanos, task);
+    }
+
+    @Override
+    public Runnable send(
+            URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        Connection connection = new Connection(onReplies, onEnd);
+        schedule(fails() ? random.nextLong(50 * MILLISECOND) : timeoutNanos, () -> connection.end(Ending.Kind.BROKEN));
+        schedule(
+                random.nextLong(fails() ? 3 * timeoutNanos : 5 * MILLISECOND),
+                () -> cluster.all().stream()
+                        .filter(each -> address(each.store().id()).equals(endpoint))
+                        .findAny()
+                        .ifPresentOrElse(
+                                server -> connection.serve(server, Batch.decode(batch)),
+                                () -> connection.end(Ending.Kind.NOT_SENT)));
+        return () -> connection.end(Ending.Kind.BROKEN);
+    }
+
+    private boolean fails() {
+        return random.nextDouble() < faultRate;
+    }
+
+    private final class Connection {
+        private final Consumer<List<Reply>> onReplies;
+        private final Consumer<Ending> onEnd;
+        private final boolean losesResponse = fails();
+        private boolean ended;
+
+        Connection(Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+            this.onReplies = onReplies;
+            this.onEnd = onEnd;
+        }
+
+        void serve(LifecycleCluster.Instance server, Batch batch) {
+            if (fails()) {
+                end(Ending.Kind.BUSY);
+                return;
+            }
+            List<String> journal = server.journal();
+            GroupQueries last =
+                    (group, query) -> (journal.isEmpty() ? "" : journal.get(journal.size() - 1)).getBytes(UTF_8);
+            poll(
+                    server,
+                    new Dispatcher(Groups.of(server.node()), Optional.of(last), Limits.defaults()).start(batch, CALLER),
+                    batch.waitMillis());
+        }
+
+        private void poll(LifecycleCluster.Instance server, RunningBatch running, int millisLeft) {
+            if (!cluster.all().contains(server)) {
+                end(Ending.Kind.BROKEN);
+                return;
+            }
+            List<Reply> replies = new ReplyDecoder().accept(ByteBuffer.wrap(Reply.encode(running.take())));
+            boolean lost = ended || losesResponse;
+            replies.forEach(reply -> seen.accept((lost ? "lost " : "") + reply.status()));
+            if (!lost && !replies.isEmpty()) {
+                onReplies.accept(replies);
+            }
+            if (running.isFinished() || millisLeft <= 0) {
+                running.close();
+                if (!lost) {
+                    end(Ending.Kind.COMPLETE);
+                }
+            } else {
+                schedule(10 * MILLISECOND, () -> poll(server, running, millisLeft - 10));
+            }
+        }
+
+        void end(Ending.Kind kind) {
+            if (!ended) {
+                ended = true;
+                onEnd.accept(new Ending(kind, kind.name()));
+            }
+        }
+    }
+}

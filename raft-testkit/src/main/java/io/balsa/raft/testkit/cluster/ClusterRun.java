@@ -1,0 +1,321 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Decisions;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.SeededDecisions;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.scenario.DatabaseScenario;
+import io.balsa.raft.testkit.scenario.HistoryScenario;
+import io.balsa.raft.testkit.scenario.LifecycleCluster;
+import io.balsa.raft.testkit.scenario.LostMajorityScenario;
+import io.balsa.raft.testkit.scenario.UpgradeScenario;
+import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.RegisterWorkload;
+import io.balsa.raft.testkit.workload.Workload;
+import io.balsa.raft.testkit.world.RunResult;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One run of a simulated cluster: a chaos phase with faults, then the {@link LivenessPhase}, in which first a quorum and then
+ * the whole cluster must make progress.
+ */
+public final class ClusterRun {
+
+    private static final int FULL_CHECK_INTERVAL = 64; // in events
+
+    private final Plan plan;
+    private final Decisions decisions;
+    private final Workload workload;
+    private final World world;
+    private final Optional<Trace> trace;
+    private final SimulatedNetwork network;
+    private final SafetyOracle oracle;
+    private final CoverageWatch counters;
+    private final Coverage coverage;
+    private final List<SimulatedServer> servers = new ArrayList<>();
+    private final List<SimulatedClient> clients = new ArrayList<>();
+    private final MembershipTracker tracker;
+    private final Nemesis nemesis;
+    private final Operator operator;
+    private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
+    private Optional<Violation> foundMeanwhile = Optional.empty();
+    private boolean isMeanwhile;
+
+    /** The run of the plan drawn from this seed. */
+    public ClusterRun(long seed) {
+        this(Plan.of(seed));
+    }
+
+    public ClusterRun(Plan plan) {
+        this(plan, new SeededDecisions(plan), new RegisterWorkload(plan), Optional.empty());
+    }
+
+    /** Prepares a run; {@link #run} executes it. */
+    public ClusterRun(Plan plan, Decisions decisions, Workload workload, Optional<Trace> trace) {
+        this.plan = plan;
+        this.decisions = decisions;
+        this.workload = workload;
+        this.trace = trace;
+        world = new World(Draws.stream(plan.seed(), "ties"), trace);
+        if (world.isTraced()) {
+            workload.ledger().traceTo(what -> world.log("clients", what));
+        }
+        oracle = new SafetyOracle(plan.initialMembership(), plan.config());
+        counters = new CoverageWatch(plan.initialMembership(), plan.config(), plan.size());
+        coverage = counters.coverage();
+        tracker = new MembershipTracker(plan.initialMembership());
+        RunWatch watch = new RunWatch(world, oracle, counters, tracker, plan);
+        network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), watch);
+        SimulatedServer.Setup setup =
+                new SimulatedServer.Setup(world, network, watch, plan, workload, coverage, this::meanwhile);
+        for (int number = 1; number <= plan.size(); number++) {
+            servers.add(new SimulatedServer(setup, number));
+        }
+        ServerSupervisor supervisor =
+                new ServerSupervisor(world, plan, servers, counters, tracker, oracle::isUnderRepair);
+        supervisor.onEnd(network::refuseFor);
+        nemesis = new Nemesis(world, network, plan, servers, supervisor);
+        operator = new Operator(world, plan, nemesis, servers, tracker);
+        watch.connect(nemesis, operator);
+        for (int i = 1; i <= plan.timing().clients(); i++) {
+            clients.add(new SimulatedClient(world, decisions, workload, servers, i));
+        }
+        nemesis.floodWith(
+                (server, chance) -> clients.get(chance.nextInt(clients.size())).flood(server, chance));
+    }
+
+    /** Runs the full cross-server check after every event. This is slower, but does not change the run. */
+    public ClusterRun inSteps() {
+        fullCheckEvery = 1;
+        return this;
+    }
+
+    /** Runs until the end or the first violation. */
+    public RunResult run() {
+        Optional<Violation> violation = Optional.empty();
+        try {
+            chaos();
+            new LivenessPhase(this).run();
+            workload.finish();
+            operator.finish();
+            runLifecycleScenario();
+        } catch (Violation found) {
+            violation = Optional.of(found);
+        } catch (RuntimeException | AssertionError escaped) {
+            violation = Optional.of(new Violation("A1", "uncaught exception: " + escaped, escaped));
+        }
+        counters.finish();
+        countAnswers(workload.ledger().answers());
+        return new RunResult(
+                plan,
+                world.hash(),
+                world.happened(),
+                world.nowNanos(),
+                oracle.committed(),
+                nemesis.scheduledFaults(),
+                nemesis.supervisor().crashes(),
+                workload.ledger().answers(),
+                coverage,
+                violation);
+    }
+
+    /** Some seeds go on with a separate cluster, for operations that span histories or releases. Users' workloads skip it. */
+    private void runLifecycleScenario() {
+        if (!(workload instanceof RegisterWorkload)) {
+            return;
+        }
+        try {
+            runLifecycleScenario(Optional.empty());
+        } catch (Violation found) {
+            if (trace.isPresent()) {
+                runLifecycleScenario(trace); // only a failing scenario belongs in the trace
+            }
+            throw found;
+        }
+    }
+
+    private void runLifecycleScenario(Optional<Trace> trace) {
+        Draws draws = Draws.stream(plan.seed(), "lifecycle");
+        if (draws.chance(0.1)) {
+            new HistoryScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+        } else if (draws.chance(0.06)) {
+            new UpgradeScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+        } else if (plan.has(Trait.DURABLE) && draws.chance(0.4)) {
+            new DatabaseScenario(new LifecycleCluster(plan.seed(), trace), draws, coverage).run();
+        } else if (draws.chance(0.05)) {
+            new LostMajorityScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+        }
+    }
+
+    private void countAnswers(Answers answers) {
+        coverage.count(Counter.OPERATIONS_OK, answers.served());
+        coverage.count(Counter.OPERATIONS_UNKNOWN, answers.of(Answers.Kind.UNKNOWN));
+        coverage.count(
+                Counter.OPERATIONS_FAILED, answers.of(Answers.Kind.REFUSED) + answers.of(Answers.Kind.READ_REFUSED));
+        coverage.count(Counter.CAS_SUCCEEDED, answers.of(Answers.Kind.SWAPPED));
+        coverage.count(Counter.CAS_FAILED, answers.of(Answers.Kind.NOT_SWAPPED));
+        coverage.count(Counter.READS_RETRIED, answers.of(Answers.Kind.READ_RETRIED));
+        coverage.count(Counter.QUERIES_THROWN, answers.of(Answers.Kind.QUERY_THREW));
+    }
+
+    private void chaos() {
+        servers.forEach(server -> world.in(0, () -> nemesis.supervisor().start(server)));
+        clients.forEach(SimulatedClient::start);
+        nemesis.begin(decisions.scheduledFaults());
+        operator.begin(decisions.adminActions());
+        if (plan.has(Trait.VALIDATOR)) {
+            new InvalidCommands(this).start();
+        }
+        long end = plan.timing().chaosNanos();
+        if (plan.timing().quietTail()) {
+            pass(end * 2 / 3);
+            clients.forEach(SimulatedClient::stop);
+            pass(end / 3);
+            clients.forEach(SimulatedClient::start);
+        } else if (plan.isGentle()) {
+            passWorking(end);
+        } else {
+            pass(end);
+        }
+        nemesis.end();
+        operator.end();
+    }
+
+    /** Advances time. Under tolerable faults, commits may pause only briefly (L6). */
+    private void passWorking(long nanos) {
+        long bound = LivenessPhase.BOUND * plan.electionTimeoutMaxNanos();
+        for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
+            long committed = oracle.committed();
+            if (!passUntil(() -> oracle.committed() > committed, bound) && world.nowNanos() < end) {
+                throw new Violation("L6", "nothing was committed for " + bound / 1e9 + " s, after " + committed);
+            }
+        }
+    }
+
+    /** Advances virtual time. */
+    void pass(long nanos) {
+        passUntil(() -> false, nanos);
+    }
+
+    /**
+     * Advances virtual time until the condition holds.
+     *
+     * @return whether it held within the given time
+     */
+    boolean passUntil(BooleanSupplier condition, long nanos) {
+        long end = world.nowNanos() + nanos;
+        for (int i = 1; world.nowNanos() < end; i++) {
+            if (!step()) {
+                return condition.getAsBoolean();
+            }
+            throwFound();
+            if (i % fullCheckEvery == 0) {
+                oracle.fullCheck();
+            }
+            if (i % FULL_CHECK_INTERVAL == 0 && condition.getAsBoolean()) {
+                return true;
+            }
+        }
+        return condition.getAsBoolean();
+    }
+
+    private void throwFound() {
+        throwIfPresent(foundMeanwhile);
+        throwIfPresent(nemesis.supervisor().violation());
+        throwIfPresent(workload.ledger().violation());
+        throwIfPresent(operator.violation());
+    }
+
+    private static void throwIfPresent(Optional<Violation> found) {
+        if (found.isPresent()) {
+            throw found.get();
+        }
+    }
+
+    /**
+     * Runs other events while one server blocks on its disk. Only one server does so at a time, so calls nest at most
+     * once.
+     */
+    private void meanwhile(long nanos) {
+        if (isMeanwhile) {
+            return;
+        }
+        isMeanwhile = true;
+        try {
+            for (long end = world.nowNanos() + nanos; world.isDueBy(end); ) {
+                step();
+            }
+        } catch (Violation found) {
+            // the blocked process may have crashed, and would then swallow the violation
+            foundMeanwhile = Optional.of(found);
+        } finally {
+            isMeanwhile = false;
+        }
+    }
+
+    private boolean step() {
+        try {
+            return world.step();
+        } catch (SimulatedDisk.PowerCut cut) {
+            nemesis.supervisor().onPowerCut();
+            return true;
+        }
+    }
+
+    Plan plan() {
+        return plan;
+    }
+
+    Nemesis nemesis() {
+        return nemesis;
+    }
+
+    MembershipTracker tracker() {
+        return tracker;
+    }
+
+    Operator operator() {
+        return operator;
+    }
+
+    SimulatedNetwork network() {
+        return network;
+    }
+
+    SafetyOracle oracle() {
+        return oracle;
+    }
+
+    Workload workload() {
+        return workload;
+    }
+
+    Coverage coverage() {
+        return coverage;
+    }
+
+    World world() {
+        return world;
+    }
+
+    List<SimulatedServer> servers() {
+        return servers;
+    }
+
+    List<SimulatedClient> clients() {
+        return clients;
+    }
+}

@@ -1,0 +1,162 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Tracks which servers are <i>intact</i>: their disks still hold everything that they acknowledged. The cluster must
+ * make progress while a quorum is intact, so fault injectors check here before they destroy data.
+ */
+final class DataIntegrity {
+
+    private final MembershipTracker tracker;
+    private final Membership initialMembership;
+    private final List<SimulatedServer> servers;
+    private final Predicate<NodeId> underRepair; // servers that detected a loss and are not yet repaired
+    private final BitSet damaged = new BitSet(); // servers that lost durable data and have not restarted since
+    private final BitSet unstartable = new BitSet(); // those of them that refused to start
+    private final BitSet lostData = new BitSet(); // at any time in the run
+
+    DataIntegrity(
+            MembershipTracker tracker,
+            Membership initialMembership,
+            List<SimulatedServer> servers,
+            Predicate<NodeId> underRepair) {
+        this.underRepair = underRepair;
+        this.tracker = tracker;
+        this.initialMembership = initialMembership;
+        this.servers = servers;
+    }
+
+    // --- disk events ---
+
+    /** Records that a server's disk lost durable data. */
+    void onDataLost(SimulatedServer server) {
+        damaged.set(server.number());
+        lostData.set(server.number());
+    }
+
+    /** Records that a server reported its loss and will not start again. */
+    void onStartRefused(SimulatedServer server) {
+        unstartable.set(server.number());
+    }
+
+    /** Records that a server has recovered its storage and knows what is left. */
+    void started(SimulatedServer server) {
+        damaged.clear(server.number());
+    }
+
+    /** Records that a server has a new disk. */
+    void renew(SimulatedServer server) {
+        damaged.clear(server.number());
+        unstartable.clear(server.number());
+    }
+
+    /** Whether a server lost data and has not restarted since. */
+    boolean isCorrupted(SimulatedServer server) {
+        return damaged.get(server.number());
+    }
+
+    /** Whether a server lost durable data that has not been repaired. */
+    boolean hasUnrepairedLoss(SimulatedServer server) {
+        return isCorrupted(server) || underRepair.test(server.id());
+    }
+
+    boolean hasEverLostData(SimulatedServer server) {
+        return lostData.get(server.number()) || server.wasWiped();
+    }
+
+    /** Whether this server will not start again. */
+    boolean cannotStart(SimulatedServer server) {
+        return unstartable.get(server.number());
+    }
+
+    // --- queries ---
+
+    /** Whether this server is intact and its vote counts in this membership. */
+    boolean isIntact(SimulatedServer server, Membership membership) {
+        long known = membership.storeOf(server.id());
+        boolean sameStore = known == 0 || server.storeId() == 0 || known == server.storeId();
+        return !hasUnrepairedLoss(server) && sameStore && !(server.storeId() == 0 && server.wasWiped());
+    }
+
+    /** Whether the intact servers that match the predicate form a quorum of this membership. */
+    boolean isQuorum(Membership membership, Predicate<SimulatedServer> counted) {
+        Predicate<NodeId> votes = id -> {
+            SimulatedServer server = servers.get((int) id.value() - 1);
+            return isIntact(server, membership) && counted.test(server);
+        };
+        return isMajority(membership.voters(), votes)
+                && (!membership.isJoint() || isMajority(membership.outgoingVoters(), votes));
+    }
+
+    private static boolean isMajority(Set<NodeId> voters, Predicate<NodeId> votes) {
+        int count = 0;
+        for (NodeId voter : voters) {
+            count += votes.test(voter) ? 1 : 0;
+        }
+        return count > voters.size() / 2;
+    }
+
+    /** Whether they form a quorum of every membership that may still take effect. */
+    boolean isQuorumOfAll(Predicate<SimulatedServer> counted) {
+        for (Membership membership : tracker.possible()) {
+            if (!isQuorum(membership, counted)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the cluster can make progress without this server's data. */
+    boolean canLose(SimulatedServer server) {
+        return hasUnrepairedLoss(server) || isQuorumOfAll(other -> !other.equals(server));
+    }
+
+    /**
+     * Whether a server may restart with an empty disk. The cluster must make progress without it and detect the new
+     * store, and too few other servers may be empty to bootstrap the cluster again.
+     */
+    boolean canBeWiped(SimulatedServer server) {
+        int blank = 0;
+        for (NodeId voter : initialMembership.voters()) {
+            boolean remembersNothing = voter.equals(server.id()) || tracker.isBlank(voter);
+            blank += remembersNothing ? 1 : 0;
+        }
+        return blank <= initialMembership.voters().size() / 2
+                && !isUnknownToAny(server)
+                && isQuorumOfAll(other -> !other.equals(server));
+    }
+
+    /** A server whose store id is unknown would count as a voter at once, and could vote twice in a term. */
+    private boolean isUnknownToAny(SimulatedServer server) {
+        for (Membership membership : tracker.possible()) {
+            if (membership.isVoter(server.id()) && membership.storeOf(server.id()) == 0) {
+                return true;
+            }
+        }
+        return !tracker.isKnownToAll(server.id());
+    }
+
+    /** Whether the cluster could make progress with this membership. */
+    boolean canBecome(Membership target) {
+        return isQuorum(target, server -> true);
+    }
+
+    /** Whether no more voters may go down in a run that requires continuous progress. */
+    boolean isEnoughDown() {
+        for (Membership membership : tracker.possible()) {
+            long down = servers.stream()
+                    .filter(server -> membership.voters().contains(server.id()) && !server.isUp())
+                    .count();
+            if (down >= (membership.voters().size() - 1) / 2) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

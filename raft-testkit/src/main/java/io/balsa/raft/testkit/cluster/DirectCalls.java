@@ -1,0 +1,43 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.MembershipAdmin;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
+import java.util.concurrent.CompletableFuture;
+
+/** Requests a single-step membership change through the dedicated {@link MembershipAdmin} method. */
+final class DirectCalls {
+
+    private DirectCalls() {}
+
+    /**
+     * Sends the request.
+     *
+     * @param before the membership for which the step was planned
+     */
+    static CompletableFuture<Membership> ask(MembershipAdmin admin, MembershipChange.Step step, Membership before) {
+        if (step instanceof MembershipChange.Add add) {
+            long id = add.member().id().value();
+            return add.asVoter()
+                    ? admin.addVoter(id, add.member().address())
+                    : admin.addLearner(id, add.member().address());
+        } else if (step instanceof MembershipChange.Promote promote) {
+            return admin.promote(promote.id().value());
+        } else if (step instanceof MembershipChange.Demote demote) {
+            return admin.demote(demote.id().value());
+        } else if (step instanceof MembershipChange.Remove remove) {
+            return admin.remove(remove.id().value());
+        } else if (step instanceof MembershipChange.Alter alter) {
+            Member member = alter.member();
+            boolean stays = before.member(member.id())
+                    .map(Member::address)
+                    .filter(member.address()::equals)
+                    .isPresent();
+            return stays
+                    ? admin.setPriority(member.id().value(), member.priority())
+                    : admin.changeAddress(member.id().value(), member.address());
+        }
+        throw new IllegalStateException(step + " is not known");
+    }
+}

@@ -1,0 +1,175 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Notice;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.plan.AdminAction;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+
+/** Draws admin requests that every node must refuse. */
+final class IllegalRequests {
+
+    private static final long NOBODY = 999;
+
+    private final List<SimulatedServer> servers;
+    private final int maxCommandBytes;
+
+    IllegalRequests(List<SimulatedServer> servers, int maxCommandBytes) {
+        this.servers = servers;
+        this.maxCommandBytes = maxCommandBytes;
+    }
+
+    /** Returns one request, or none if the drawn kind does not apply to this membership. */
+    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws chance) {
+        return chance.nextInt(3) > 0 ? change(adminAction, status, chance) : other(adminAction, status, chance);
+    }
+
+    /**
+     * Requests the removal of all members except the leader and a voter that lost its store, which would leave no
+     * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the
+     * loss.
+     */
+    static Optional<Request> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
+        Membership now = leader.membership();
+        NodeId self = leader.identity().node();
+        boolean isKnown = leader.term() == term && now.storeOf(lost.peer()) == lost.knownStoreId();
+        if (!isKnown
+                || !now.isVoter(lost.peer())
+                || !now.isVoter(self)
+                || now.voters().size() < 3) {
+            return Optional.empty();
+        }
+        MembershipChange change = MembershipChange.begin();
+        for (NodeId id : now.voters()) {
+            change = id.equals(self) || id.equals(lost.peer()) ? change : change.remove(id);
+        }
+        List<Request> request = refused(
+                "remove all others, though " + lost.peer() + " lost its data",
+                change,
+                leader,
+                ChangeRefusal.QUORUM_LOST);
+        return request.stream().findFirst();
+    }
+
+    private List<Request> change(AdminAction adminAction, RaftStatus status, Draws chance) {
+        Membership now = status.membership();
+        MembershipChange change = MembershipChange.begin();
+        NodeId nobody = new NodeId(NOBODY);
+        NodeId voter = any(List.copyOf(now.voters()), chance);
+        return switch (chance.nextInt(8)) {
+            case 0 -> {
+                MembershipChange all = change;
+                for (NodeId id : now.voters()) {
+                    all = chance.nextBoolean() ? all.remove(id) : all.demote(id);
+                }
+                yield refused("remove every voter", all, status, ChangeRefusal.LAST_VOTER);
+            }
+            case 1 -> {
+                Member again = new Member(voter, fresh(voter, adminAction));
+                yield refused(
+                        "add " + voter + " once more", change.addVoter(again), status, ChangeRefusal.ALREADY_A_MEMBER);
+            }
+            case 2 -> withAddressInUse(status, voter);
+            case 3 -> refused("promote a non-member", change.promote(nobody), status, ChangeRefusal.NOT_A_MEMBER);
+            case 4 -> refused("promote a voter", change.promote(voter), status, ChangeRefusal.ALREADY_A_VOTER);
+            case 5 -> refused("remove a non-member", change.remove(nobody), status, ChangeRefusal.NOT_A_MEMBER);
+            case 6 -> refused("change nothing", change, status, ChangeRefusal.NOTHING_TO_CHANGE);
+            default ->
+                now.learners().isEmpty()
+                        ? List.of()
+                        : refused(
+                                "demote a learner",
+                                change.demote(now.learners().first()),
+                                status,
+                                ChangeRefusal.NOT_A_VOTER);
+        };
+    }
+
+    private List<Request> other(AdminAction adminAction, RaftStatus status, Draws chance) {
+        NodeId voter = any(List.copyOf(status.membership().voters()), chance);
+        return switch (chance.nextInt(4)) {
+            case 0 -> List.of(stale(status, voter, fresh(voter, adminAction)));
+            case 1 ->
+                List.of(Request.illegal(
+                        "propose too much",
+                        EnumSet.noneOf(ChangeRefusal.class),
+                        node -> node.propose(new byte[maxCommandBytes + 1])));
+            case 2 -> List.of(transferToNobody(status.membership(), chance));
+            default ->
+                List.of(Request.illegal(
+                        "transfer leadership to itself",
+                        EnumSet.of(ChangeRefusal.ALREADY_LEADS, ChangeRefusal.NOT_A_MEMBER, ChangeRefusal.NOT_A_VOTER),
+                        node -> node.transferLeadership(node.identity().node().value())));
+        };
+    }
+
+    /** Returns an unused address. */
+    private static String fresh(NodeId id, AdminAction adminAction) {
+        return SimulatedNetwork.address((int) id.value(), adminAction.number() * 10 + 9);
+    }
+
+    private List<Request> withAddressInUse(RaftStatus status, NodeId another) {
+        Membership now = status.membership();
+        String taken = now.member(another).orElseThrow().address();
+        for (SimulatedServer server : servers) {
+            if (!now.contains(server.id())) {
+                return refused(
+                        "add " + server.id() + " at an address in use",
+                        MembershipChange.begin().addLearner(new Member(server.id(), taken)),
+                        status,
+                        ChangeRefusal.ADDRESS_IN_USE);
+            }
+        }
+        return List.of();
+    }
+
+    /**
+     * A request that must be refused for this reason, unless the membership has changed or a transient refusal comes
+     * first.
+     */
+    private static List<Request> refused(
+            String what, MembershipChange change, RaftStatus status, ChangeRefusal reason) {
+        if (status.membership().isJoint()) {
+            return List.of();
+        }
+        MembershipChange checked = change.onlyIfAt(status.membershipIndex());
+        return List.of(Request.illegal(
+                what, EnumSet.of(reason), node -> node.membership().change(checked)));
+    }
+
+    private static Request stale(RaftStatus status, NodeId voter, String fresh) {
+        long index = status.membershipIndex() + 1_000_000;
+        MembershipChange change = MembershipChange.begin()
+                .alter(status.membership().member(voter).orElseThrow().withAddress(fresh))
+                .onlyIfAt(index);
+        return Request.illegal(
+                        "move " + voter + " if the membership is that of " + index,
+                        EnumSet.noneOf(ChangeRefusal.class),
+                        node -> node.membership().change(change))
+                .tagged(fresh);
+    }
+
+    private static Request transferToNobody(Membership now, Draws chance) {
+        boolean learner = !now.learners().isEmpty() && chance.nextBoolean();
+        long id = learner ? now.learners().first().value() : NOBODY;
+        return learner
+                ? Request.plain("transfer leadership to the learner " + id, node -> node.transferLeadership(id))
+                : Request.illegal(
+                        "transfer leadership to a non-member",
+                        EnumSet.of(ChangeRefusal.NOT_A_MEMBER),
+                        node -> node.transferLeadership(id));
+    }
+
+    private static NodeId any(List<NodeId> ids, Draws chance) {
+        return new ArrayList<>(ids).get(chance.nextInt(ids.size()));
+    }
+}

@@ -1,0 +1,97 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.Ledger;
+import io.balsa.raft.testkit.workload.RegisterWorkload;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that proposes invalid commands, plain and in sessions; no leader may append one that its validator refuses (V1). A command
+ * names one server whose validator accepts it, as during a rolling upgrade. Otherwise no follower would ever forward one.
+ */
+final class InvalidCommands {
+
+    private static final byte[] PREFIX =
+            ("delete " + RegisterWorkload.UNUSED_KEY + " ").getBytes(StandardCharsets.UTF_8);
+    private static final long MAX_GAP_NANOS = 500_000_000;
+
+    private final ClusterRun run;
+    private final Draws draws;
+
+    InvalidCommands(ClusterRun run) {
+        this.run = run;
+        draws = Draws.stream(run.plan().seed(), "invalid commands");
+    }
+
+    static List<CommandValidator> validators(Plan plan, int server) {
+        CommandValidator validator = command -> {
+            if (isInvalid(command, server)) {
+                throw new IllegalArgumentException("unknown on server " + server);
+            }
+        };
+        return plan.has(Trait.VALIDATOR) ? List.of(validator) : List.of();
+    }
+
+    /** Looks at the end, where a session request also has its command. */
+    private static boolean isInvalid(ByteBuffer payload, int server) {
+        int last = payload.limit() - 1;
+        return payload.remaining() > PREFIX.length
+                && payload.slice(last - PREFIX.length, PREFIX.length).equals(ByteBuffer.wrap(PREFIX))
+                && payload.get(last) != '0' + server;
+    }
+
+    static void checkAppended(SimulatedServer server, Ready ready) {
+        for (EntryRun entries : ready.entries()) {
+            boolean own = ready.role() == RaftRole.LEADER && entries.term() == ready.term();
+            for (long index = entries.firstIndex(); own && index <= entries.lastIndex(); index++) {
+                if (isInvalid(entries.payload(index), server.number())) {
+                    throw new Violation("V1", server + " appends a command that its validator refuses, at " + index);
+                }
+            }
+        }
+    }
+
+    void start() {
+        for (long at = 0; at < run.plan().timing().chaosNanos(); at += draws.between(1, MAX_GAP_NANOS)) {
+            SimulatedServer server =
+                    run.servers().get(draws.nextInt(run.servers().size()));
+            int acceptedBy = draws.nextBoolean() ? server.number() : 0;
+            run.world().in(at, () -> server.node().ifPresent(node -> propose(node, acceptedBy)));
+        }
+    }
+
+    private void propose(RaftNode node, int acceptedBy) {
+        byte[] command = Arrays.copyOf(PREFIX, PREFIX.length + 1);
+        command[PREFIX.length] = (byte) ('0' + acceptedBy);
+        Ledger ledger = run.workload().ledger();
+        ledger.propose(command);
+        CompletableFuture<?> result = draws.nextBoolean()
+                ? node.propose(command.clone())
+                : node.sessions().propose(new SessionRequest.Command(1, 1, 0, ByteBuffer.wrap(command)).encode());
+        var unused = result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.check(() -> {
+            if (failure != null) {
+                ledger.onFailed(command, failure);
+                if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused
+                        && refused.reason() == ProposalRefusedException.Reason.INVALID) {
+                    run.coverage().count(acceptedBy == 0 ? Counter.INVALID_REFUSED : Counter.INVALID_FORWARDED);
+                }
+            }
+        }));
+    }
+}

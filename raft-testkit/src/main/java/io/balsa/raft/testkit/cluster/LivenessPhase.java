@@ -1,0 +1,388 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.ActionKind;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.world.Cut;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The phase after the faults, which checks liveness.
+ *
+ * <p>First a randomly drawn set of servers that contains a quorum, the <i>core</i>, runs while all others are down or
+ * partitioned. It must elect a leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then
+ * stay in place although the partitioned servers keep campaigning (L4). Next all servers return, converge, and complete
+ * every pending request. Finally, a server that receives no messages must not depose the leader, and the cluster must
+ * survive the loss of a minority ({@link MinorityRules}).
+ */
+final class LivenessPhase {
+
+    static final int BOUND = 20; // in maximum election timeouts
+    private static final long LONGEST_STALL_NANOS = 10_000_000_000L;
+    private static final int STABLE = 50;
+    private static final int SERVED = 10;
+
+    private final ClusterRun run;
+    private final long boundNanos;
+    private final Draws draws;
+    private final ServerSupervisor supervisor;
+    private final DataIntegrity integrity;
+    private final List<SimulatedServer> core = new ArrayList<>();
+
+    LivenessPhase(ClusterRun run) {
+        this.run = run;
+        supervisor = run.nemesis().supervisor();
+        integrity = supervisor.integrity();
+        boundNanos = BOUND * run.plan().electionTimeoutMaxNanos();
+        draws = Draws.stream(run.plan().seed(), "peace");
+    }
+
+    void run() {
+        run.coverage().count(Counter.LIVENESS_RUN);
+        run.clients().forEach(SimulatedClient::beginLivenessPhase);
+        restoreSettings();
+        if (!chooseCore()) {
+            run.coverage().count(Counter.LIVENESS_INCONCLUSIVE);
+            return;
+        }
+        isolateCore();
+        run.clients().forEach(client -> client.turnTo(core));
+        elect();
+        serve();
+        agree(() -> membersOf(core), "the core");
+        if (run.plan().timing().stability()
+                && run.plan().config().preVote()
+                && run.plan().config().checkQuorum()) {
+            awaitDisks(core);
+            elect();
+            sendFalseDeathReports(leader().orElseThrow(() -> new Violation("L4", "the leader is gone")));
+            stayStableOnceDelaysEnd();
+        }
+        heal();
+        MinorityRules minority = new MinorityRules(run, boundNanos);
+        minority.checkOnCleanHealth();
+        agree(() -> membersOf(supervisor.startable()), "everybody");
+        requireAllAnswered();
+        if (draws.chance(0.2)) {
+            stayDespiteDisruptiveServer();
+            run.network().endFaults();
+            run.clients().forEach(SimulatedClient::start);
+        }
+        minority.checkAfterRecovery();
+    }
+
+    /** Restores the settings that the operator changed. */
+    private void restoreSettings() {
+        for (SimulatedServer server : run.servers()) {
+            server.node().ifPresent(node -> {
+                RaftConfig config = run.plan().config();
+                node.preVote(config.preVote());
+                node.pipelining(config.pipelining());
+                node.batching(config.batching());
+            });
+        }
+    }
+
+    /**
+     * Chooses the core: intact servers that include an electable one and form a quorum in every membership that may
+     * still take effect, and possibly more servers.
+     *
+     * <p>Returns false if there is no such set. That includes the case where a learner holds an uncommitted entry from
+     * a server that is no longer intact, and its vote is needed in a membership that it does not know.
+     */
+    private boolean chooseCore() {
+        List<SimulatedServer> others = new ArrayList<>();
+        for (SimulatedServer server : supervisor.startable()) {
+            if (run.tracker().mayBelong(server.id()) && !integrity.hasUnrepairedLoss(server)) {
+                others.add(server);
+            }
+        }
+        while (!integrity.isQuorumOfAll(core::contains) && !others.isEmpty()) {
+            core.add(others.remove(draws.nextInt(others.size())));
+        }
+        boolean suffices = integrity.isQuorumOfAll(core::contains);
+        for (SimulatedServer server : List.copyOf(core)) {
+            if (suffices && integrity.isQuorumOfAll(other -> core.contains(other) && !other.equals(server))) {
+                core.remove(server);
+                others.add(server);
+            }
+        }
+        boolean canElect = run.oracle().canElect(idsOf(core));
+        while (!canElect && !others.isEmpty()) {
+            core.add(others.remove(draws.nextInt(others.size())));
+            canElect = run.oracle().canElect(idsOf(core));
+        }
+        for (int more = draws.nextBoolean() ? draws.nextInt(others.size() + 1) : 0; more > 0; more--) {
+            core.add(others.remove(draws.nextInt(others.size())));
+        }
+        return suffices && canElect;
+    }
+
+    /** Those of these servers that are current members. */
+    private List<SimulatedServer> membersOf(List<SimulatedServer> some) {
+        Membership membership = run.tracker().committed();
+        return some.stream().filter(server -> membership.contains(server.id())).toList();
+    }
+
+    /**
+     * Stops the servers outside the core, or lets them send but not receive. In the latter case a leader steps down
+     * only with CheckQuorum.
+     */
+    private void isolateCore() {
+        boolean deaf = mayKeepSending();
+        Cut cut = new Cut(deaf ? Fault.DEAFNESS : Fault.SPLIT, core.get(0)::leads);
+        for (SimulatedServer server : run.servers()) {
+            boolean isInCore = core.contains(server);
+            if (!isInCore && server.isUp() && draws.nextBoolean()) {
+                supervisor.abandon(server);
+            } else if (isInCore) {
+                supervisor.bringBack(server);
+            }
+            for (SimulatedServer other : run.servers()) {
+                if (core.contains(other) && !isInCore) {
+                    cut.add(SimulatedNetwork.link(other.number(), server.number()));
+                    if (!deaf) {
+                        cut.add(SimulatedNetwork.link(server.number(), other.number()));
+                    }
+                }
+            }
+        }
+        run.network().cut(cut);
+        run.world()
+                .log(
+                        "recovery",
+                        () -> "the core is " + core + "; possible are "
+                                + run.tracker().possible().stream()
+                                        .map(TraceWriter::describe)
+                                        .toList());
+    }
+
+    /**
+     * Whether a server that cannot receive may keep sending. Without PreVote it could block elections forever if it has
+     * a higher priority than the others: each grants it a vote and resets its election timer.
+     */
+    private boolean mayKeepSending() {
+        Set<ActionKind> acts = run.plan().operatorProfile().acts();
+        boolean eager = acts.contains(ActionKind.PRIORITIZE)
+                || acts.contains(ActionKind.SEVERAL)
+                || acts.contains(ActionKind.ILLEGAL);
+        return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !eager);
+    }
+
+    private void elect() {
+        require("L1", run.passUntil(() -> leader().isPresent(), boundNanos), "no leader is elected");
+    }
+
+    /** Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long. */
+    private void awaitDisks(Collection<SimulatedServer> servers) {
+        run.passUntil(() -> servers.stream().noneMatch(SimulatedServer::isStalled), LONGEST_STALL_NANOS);
+    }
+
+    private Optional<SimulatedServer> leader() {
+        return run.nemesis().leader().filter(core::contains);
+    }
+
+    /** Restarts the clients and directs them to the core, which must serve them. */
+    private void serve() {
+        Answers answers = run.workload().ledger().answers();
+        long writes = answers.of(Answers.Kind.ACKNOWLEDGED) + SERVED;
+        long reads = answers.of(Answers.Kind.READ) + SERVED;
+        boolean served = run.passUntil(
+                () -> answers.of(Answers.Kind.ACKNOWLEDGED) >= writes && answers.of(Answers.Kind.READ) >= reads,
+                boundNanos);
+        require("L2", served, "the core has a leader and does not serve");
+    }
+
+    /** Checks that these servers converge on the same applied index and state. */
+    private void agree(Supplier<List<SimulatedServer>> all, String who) {
+        run.clients().forEach(SimulatedClient::stop);
+        boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
+        require("L3", agreed, who + " does not converge, " + describeProgress(all.get()));
+        require("L5", !run.tracker().committed().isJoint(), "a joint membership is not left");
+        Object state = null;
+        for (SimulatedServer server : all.get()) {
+            Optional<StateMachine> machine = server.machine();
+            Object its = machine.map(run.workload()::stateOf).orElseThrow();
+            server.node()
+                    .ifPresent(node -> require("S5", node.divergences().isEmpty(), "wrong: " + node.divergences()));
+            require("L3", state == null || state.equals(its), server + " holds " + its + " and another " + state);
+            state = its;
+        }
+        run.clients().forEach(SimulatedClient::start);
+    }
+
+    private String describeProgress(List<SimulatedServer> all) {
+        return "with " + run.oracle().committed() + " committed: "
+                + all.stream()
+                        .map(server -> server + " "
+                                + server.node()
+                                        .map(node -> node.status())
+                                        .map(status -> status.role() + " of term " + status.term() + ", applied "
+                                                + status.appliedIndex() + " of " + status.lastIndex())
+                                        .orElse("is down"))
+                        .toList();
+    }
+
+    private boolean haveAllApplied(List<SimulatedServer> all) {
+        long committed = run.oracle().committed();
+        for (SimulatedServer server : all) {
+            Optional<RaftStatus> status = server.node().map(node -> node.status());
+            if (status.isEmpty()
+                    || status.get().appliedIndex() != committed
+                    || status.get().lastIndex() != committed
+                    || status.get().membership().isJoint()) {
+                return false;
+            }
+        }
+        return !all.isEmpty();
+    }
+
+    /**
+     * Repeatedly gives one server a false report that the leader's process is gone, and all servers such a report about
+     * a follower. The leader must stay in place.
+     */
+    private void sendFalseDeathReports(SimulatedServer leader) {
+        Draws chance = Draws.stream(run.plan().seed(), "rumours");
+        List<SimulatedServer> others = new ArrayList<>(run.servers());
+        others.remove(leader);
+        if (others.isEmpty() || chance.nextBoolean()) {
+            return;
+        }
+        SimulatedServer misled = others.get(chance.nextInt(others.size()));
+        SimulatedServer buried = others.get(chance.nextInt(others.size()));
+        for (int i = 0; i < STABLE; i++) {
+            run.world().in(chance.nextLong(STABLE * run.plan().electionTimeoutMaxNanos()), () -> {
+                run.network().reportGone(misled.number(), leader.id());
+                run.servers().forEach(server -> run.network().reportGone(server.number(), buried.id()));
+            });
+        }
+    }
+
+    /**
+     * A clogged link can deliver a reply of a higher term long after the faults end, which rightly deposes the leader (thesis,
+     * section 3.3). The whole period then starts again with the next leader.
+     */
+    private void stayStableOnceDelaysEnd() {
+        while (true) {
+            SimulatedServer leader = leader().orElseThrow(() -> new Violation("L4", "the leader is gone"));
+            long term = leader.term();
+            boolean changed = losesLeadership(leader);
+            if (!changed || run.network().highestDelayedTerm() <= term) {
+                requireStable(leader, term, changed);
+                return;
+            }
+            elect();
+        }
+    }
+
+    /** Checks that the leader stays in place while servers that cannot receive keep requesting votes. */
+    private void stayStable(SimulatedServer leader) {
+        long term = leader.term();
+        requireStable(leader, term, losesLeadership(leader));
+    }
+
+    private boolean losesLeadership(SimulatedServer leader) {
+        long term = leader.term();
+        long stable = STABLE * run.plan().electionTimeoutMaxNanos();
+        return run.passUntil(() -> !leader.leads() || leader.term() != term, stable);
+    }
+
+    private void requireStable(SimulatedServer leader, long term, boolean changed) {
+        require("L4", !changed, leader + " loses leadership of term " + term + " in the fault-free phase");
+    }
+
+    /**
+     * Checks that every request to a running node has completed, now that the servers have converged. Removed servers
+     * are exempt, because they never learn the outcome.
+     */
+    private void requireAllAnswered() {
+        run.clients().forEach(SimulatedClient::stop);
+        List<SimulatedServer> all = membersOf(supervisor.startable());
+        BooleanSupplier allAnswered =
+                () -> run.clients().stream().noneMatch(client -> client.isWaitingFor(membersOf(all)));
+        boolean answered = run.passUntil(allAnswered, boundNanos);
+        if (!answered) {
+            run.workload().abandonPending(); // a session's answer may have to come from another server, which is gone
+            answered = run.passUntil(allAnswered, boundNanos);
+        }
+        require("A1", answered, "a client request never completes");
+        boolean told = run.passUntil(() -> !run.operator().isWaitingFor(membersOf(all)), boundNanos);
+        require("A1", told, "an admin request never completes");
+        run.clients().forEach(SimulatedClient::start);
+    }
+
+    /**
+     * Checks that a server that cannot receive does not depose the leader. The clients are idle, so its log stays up to
+     * date and is no reason to refuse it a vote.
+     */
+    private void stayDespiteDisruptiveServer() {
+        run.clients().forEach(SimulatedClient::stop);
+        require(
+                "L3",
+                run.passUntil(() -> haveAllApplied(membersOf(supervisor.startable())), boundNanos),
+                "the servers do not converge even with idle clients");
+        awaitDisks(supervisor.startable());
+        Optional<SimulatedServer> leader = run.nemesis().leader();
+        List<SimulatedServer> others = votersBut(leader);
+        boolean minded = run.plan().config().preVote() || run.plan().config().checkQuorum();
+        if (leader.isEmpty() || others.isEmpty() || !minded) {
+            return;
+        }
+        SimulatedServer deaf = others.get(draws.nextInt(others.size()));
+        if (!canProgressWithout(deaf)) {
+            return;
+        }
+        Cut cut = new Cut(Fault.DEAFNESS, deaf::leads);
+        for (SimulatedServer other : run.servers()) {
+            cut.add(SimulatedNetwork.link(other.number(), deaf.number()));
+        }
+        run.network().cut(cut);
+        run.world().log("recovery", () -> deaf + " no longer receives messages");
+        stayStable(leader.get());
+    }
+
+    private boolean canProgressWithout(SimulatedServer server) {
+        return integrity.isQuorum(
+                run.tracker().committed(), other -> !other.equals(server) && !integrity.cannotStart(other));
+    }
+
+    private List<SimulatedServer> votersBut(Optional<SimulatedServer> leader) {
+        Membership membership = run.tracker().committed();
+        List<SimulatedServer> others = new ArrayList<>(supervisor.startable());
+        others.removeIf(server ->
+                !membership.isVoter(server.id()) || leader.map(server::equals).orElse(false));
+        return others;
+    }
+
+    private void heal() {
+        run.world().log("recovery", () -> "for all");
+        run.network().endFaults();
+        run.clients().forEach(SimulatedClient::turnToAll);
+        supervisor.bringBack();
+    }
+
+    private void require(String invariant, boolean holds, String otherwise) {
+        if (!holds) {
+            throw new Violation(invariant, otherwise + "; the core is " + idsOf(core));
+        }
+    }
+
+    private static List<NodeId> idsOf(List<SimulatedServer> servers) {
+        return servers.stream().map(SimulatedServer::id).toList();
+    }
+}

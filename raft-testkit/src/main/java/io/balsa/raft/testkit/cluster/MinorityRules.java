@@ -1,0 +1,142 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.workload.Answers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Checks that a cluster has regained its fault tolerance: once the faults have ended, the others serve without any minority of
+ * the voters (L8), and clean health on all nodes means that this holds already (L9).
+ *
+ * <p>A run can stop only one minority. It keeps the servers that lost data, because their votes are the ones in doubt.
+ */
+final class MinorityRules {
+
+    private final ClusterRun run;
+    private final ServerSupervisor supervisor;
+    private final DataIntegrity integrity;
+    private final Draws draws;
+    private final long boundNanos;
+
+    MinorityRules(ClusterRun run, long boundNanos) {
+        this.run = run;
+        this.boundNanos = boundNanos;
+        supervisor = run.nemesis().supervisor();
+        integrity = supervisor.integrity();
+        draws = Draws.stream(run.plan().seed(), "minority");
+    }
+
+    /**
+     * Checks L9, in some runs. Call it right after the servers are brought back; they are all up again when it returns.
+     */
+    void checkOnCleanHealth() {
+        if (draws.chance(0.4) && members().stream().noneMatch(integrity::cannotStart) && awaitCleanHealth()) {
+            stopMinority("L9", Counter.MINORITIES_STOPPED_ON_HEALTH);
+            run.clients().forEach(SimulatedClient::turnToAll);
+            supervisor.bringBack();
+        }
+    }
+
+    /** Checks L8. The minority stays down. */
+    void checkAfterRecovery() {
+        run.passUntil(() -> allMembers(health -> !health.has(RaftHealth.Kind.CANNOT_VOTE)), boundNanos);
+        stopMinority("L8", Counter.MINORITIES_STOPPED);
+    }
+
+    /** Health must stay clean for two heartbeats, because the leader's view of its followers is that old at most. */
+    private boolean awaitCleanHealth() {
+        long heartbeatNanos = run.plan().config().heartbeatInterval().toNanos();
+        int cleanPolls = 0;
+        for (long end = run.world().nowNanos() + boundNanos; run.world().nowNanos() < end; run.pass(heartbeatNanos)) {
+            cleanPolls = allMembers(health -> health.problems().isEmpty()) ? cleanPolls + 1 : 0;
+            if (cleanPolls == 3) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean allMembers(Predicate<RaftHealth> condition) {
+        return members().stream()
+                .filter(server -> !integrity.cannotStart(server))
+                .allMatch(server ->
+                        server.node().map(node -> condition.test(node.health())).orElse(false));
+    }
+
+    private List<SimulatedServer> members() {
+        return run.servers().stream()
+                .filter(server ->
+                        run.tracker().possible().stream().anyMatch(membership -> membership.contains(server.id())))
+                .toList();
+    }
+
+    private void stopMinority(String invariant, Counter counter) {
+        List<SimulatedServer> running = new ArrayList<>(members());
+        running.removeIf(integrity::cannotStart);
+        List<SimulatedServer> stopped = new ArrayList<>();
+        for (SimulatedServer server : inOrderOfStopping(running)) {
+            running.remove(server);
+            (isVoter(server) && isQuorum(running) ? stopped : running).add(server);
+        }
+        if (stopped.isEmpty()) {
+            return;
+        }
+        run.world().log("recovery", () -> "without " + stopped);
+        stopped.forEach(supervisor::abandon);
+        run.clients().forEach(client -> client.turnTo(running));
+        if (!servesNewWrite(running)) {
+            throw new Violation(invariant, running + " do not serve without the minority " + stopped);
+        }
+        run.coverage().count(counter);
+    }
+
+    /** The leader first, and those that lost data last. */
+    private List<SimulatedServer> inOrderOfStopping(List<SimulatedServer> servers) {
+        List<SimulatedServer> order = new ArrayList<>();
+        servers.forEach(server -> order.add(draws.nextInt(order.size() + 1), server));
+        order.sort(Comparator.comparing((SimulatedServer server) -> !server.leads())
+                .thenComparing(integrity::hasEverLostData));
+        return order;
+    }
+
+    private boolean isVoter(SimulatedServer server) {
+        return run.tracker().possible().stream().anyMatch(membership -> membership.isVoter(server.id()));
+    }
+
+    /** Counts as an operator would, by the membership alone. */
+    private boolean isQuorum(List<SimulatedServer> servers) {
+        for (Membership membership : run.tracker().possible()) {
+            if (!isMajority(servers, membership.voters())
+                    || (membership.isJoint() && !isMajority(servers, membership.outgoingVoters()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isMajority(List<SimulatedServer> servers, Set<NodeId> voters) {
+        return servers.stream().filter(server -> voters.contains(server.id())).count() > voters.size() / 2;
+    }
+
+    private boolean servesNewWrite(List<SimulatedServer> running) {
+        if (!run.passUntil(
+                () -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
+            return false;
+        }
+        Answers answers = run.workload().ledger().answers();
+        long committed = run.oracle().committed();
+        long writes = answers.of(Answers.Kind.ACKNOWLEDGED);
+        return run.passUntil(
+                () -> run.oracle().committed() > committed && answers.of(Answers.Kind.ACKNOWLEDGED) > writes,
+                boundNanos);
+    }
+}

@@ -1,0 +1,366 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.ScheduledFault;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.world.CrashModes;
+import io.balsa.raft.testkit.world.Cut;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Injects the scheduled faults of a run, and skips those that the cluster could not be expected to survive. */
+final class Nemesis {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final long POLL_NANOS = 1_000_000;
+
+    private final World world;
+    private final SimulatedNetwork network;
+    private final Plan plan;
+    private final List<SimulatedServer> servers;
+    private final CoverageWatch counters;
+    private final ServerSupervisor supervisor;
+    private final Partitions partitions;
+    private final LateSnapshots lateSnapshots;
+    private final SnapshotsInsideTail insideTail;
+    private final Draws draws;
+    private final Draws leasePauses;
+    private Optional<FigureEight> figureEight = Optional.empty();
+    private long huntUntilNanos;
+    private long relaysUntilNanos;
+    private int scheduledFaults;
+    private boolean ended;
+    private BiConsumer<SimulatedServer, Draws> flood = (server, chance) -> {};
+
+    Nemesis(
+            World world,
+            SimulatedNetwork network,
+            Plan plan,
+            List<SimulatedServer> servers,
+            ServerSupervisor supervisor) {
+        this.world = world;
+        this.network = network;
+        this.plan = plan;
+        this.servers = servers;
+        this.supervisor = supervisor;
+        counters = supervisor.counters();
+        draws = Draws.stream(plan.seed(), "nemesis at work");
+        partitions = new Partitions(world, network, servers);
+        lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
+        leasePauses = Draws.stream(plan.seed(), "lease pauses");
+        insideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
+    }
+
+    ServerSupervisor supervisor() {
+        return supervisor;
+    }
+
+    /** The number of scheduled faults that hit a server. */
+    int scheduledFaults() {
+        return scheduledFaults;
+    }
+
+    void begin(List<ScheduledFault> planned) {
+        for (ScheduledFault scheduled : planned) {
+            world.in(scheduled.atNanos() - world.nowNanos(), () -> inject(scheduled));
+        }
+    }
+
+    /** Ends the faults of the network and of all running servers. */
+    void end() {
+        ended = true;
+        figureEight = Optional.empty();
+        network.endFaults();
+        supervisor.endFaults();
+    }
+
+    /** Sets the action that floods a partitioned leader with requests. */
+    void floodWith(BiConsumer<SimulatedServer, Draws> clients) {
+        flood = clients;
+    }
+
+    /** Partitions a server in both directions for the given time. */
+    void isolate(SimulatedServer victim, long nanos) {
+        if (!ended) {
+            partitions.isolate(victim, nanos);
+            flood(victim, new Draws(nanos));
+        }
+    }
+
+    /** Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects. */
+    private void flood(SimulatedServer victim, Draws chance) {
+        if (victim.leads() && chance.chance(0.7)) {
+            flood.accept(victim, chance);
+        }
+    }
+
+    private void inject(ScheduledFault scheduled) {
+        if (ended) {
+            return;
+        }
+        SimulatedServer victim = victimOf(scheduled);
+        if (victim == null || (scheduled.fault().isCrash() && !canTakeDown(scheduled.fault(), victim))) {
+            return;
+        }
+        scheduledFaults++;
+        world.log("nemesis", scheduled::toString);
+        Draws chance = new Draws(scheduled.chance());
+        if (scheduled.fault().isPartition()) {
+            Cut cut = partitions.begin(scheduled, victim, chance);
+            requireToStepDown(victim, cut);
+            flood(victim, chance);
+            return;
+        }
+        switch (scheduled.fault()) {
+            case HUNT -> {
+                huntUntilNanos = world.nowNanos() + scheduled.lastsNanos();
+                leader().ifPresent(this::onLeader);
+            }
+            case FIGURE_8 -> beginFigureEight();
+            case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, scheduled.lastsNanos()));
+            case PAUSE -> victim.freeze(scheduled.lastsNanos());
+            case STALL -> {
+                victim.stall(scheduled.lastsNanos());
+                if (victim.leads()
+                        && chance.nextBoolean()) { // so that it has a successor before its own entries are written
+                    partitions.isolate(victim, scheduled.lastsNanos() / 2);
+                } else if (!victim.leads() && chance.chance(0.8)) {
+                    leader().ifPresent(leader -> leaveTo(victim, leader, scheduled.lastsNanos(), chance));
+                }
+            }
+            case CLOG ->
+                network.clog(SimulatedNetwork.link(victim.number(), another(victim, chance)), scheduled.lastsNanos());
+            case FALSE_ALARM ->
+                network.alarm(
+                        victim.number(),
+                        servers.get(another(victim, chance) - 1).id());
+            case FALSE_DEATH -> {
+                SimulatedServer other = servers.get(another(victim, chance) - 1);
+                network.reportGone(
+                        victim.number(),
+                        chance.chance(0.8) ? leader().orElse(other).id() : other.id());
+            }
+            default -> takeDown(scheduled, victim, chance);
+        }
+    }
+
+    /**
+     * Leaves a leader connected to one follower only, and stalls its disk. The next leader's overwrites then queue
+     * behind the stalled write.
+     */
+    private void leaveTo(SimulatedServer last, SimulatedServer leader, long nanos, Draws chance) {
+        partitions.leaveTo(last, leader, nanos);
+        world.in(SECOND / 100, () -> flood(leader, chance)); // once the disk is busy
+    }
+
+    private void oversleep(SimulatedServer leader, long nanos) {
+        boolean relays = draws.chance(0.7);
+        if (!relays) {
+            servers.get(draws.nextInt(servers.size()))
+                    .stall(nanos); // that server then writes the entries of all these leaders in one batch
+        }
+        isolate(leader, SECOND / 3);
+        world.in(SECOND / 3, () -> {
+            if (!ended && leader.isUp()) {
+                leader.freeze(nanos);
+                huntUntilNanos = world.nowNanos() + nanos;
+                relaysUntilNanos = relays ? huntUntilNanos : 0;
+            }
+        });
+    }
+
+    /**
+     * Takes out the next leader once a follower knows that the first entry of its term is committed. The leader after
+     * it then sends that commit index to the paused server, which has received only that entry.
+     */
+    private void relay(SimulatedServer leader, long term, long before, long untilNanos) {
+        boolean leads = !ended && leader.leads() && leader.term() == term;
+        boolean isKnown = servers.stream().anyMatch(other -> !other.equals(leader) && committed(other) > before);
+        if (leads && isKnown) {
+            partitions.isolate(leader, 3 * SECOND);
+        } else if (leads && world.nowNanos() < untilNanos) {
+            world.in(POLL_NANOS, () -> relay(leader, term, before, untilNanos));
+        }
+    }
+
+    private static long committed(SimulatedServer server) {
+        return server.node().map(node -> node.status().commitIndex()).orElse(0L);
+    }
+
+    /**
+     * With CheckQuorum, a leader that receives no messages must step down in time, unless it is a quorum by itself
+     * (L7).
+     */
+    private void requireToStepDown(SimulatedServer leader, Cut cut) {
+        boolean receivesNothing = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
+        if (receivesNothing && leader.leads() && plan.config().checkQuorum() && needsOthers(leader)) {
+            long term = leader.term();
+            long struck = world.nowNanos();
+            Optional<Membership> membership = leader.membership();
+            world.in(2 * plan.electionTimeoutMaxNanos(), () -> {
+                boolean leads = leader.leads() && leader.term() == term && !leader.hasPausedSince(struck);
+                if (leads && network.isActive(cut) && leader.membership().equals(membership)) {
+                    throw new Violation("L7", leader + " receives no messages, and still leads term " + term);
+                }
+            });
+        }
+    }
+
+    private static boolean needsOthers(SimulatedServer leader) {
+        return leader.membership()
+                .map(membership ->
+                        membership.isJoint() || membership.voters().size() > 1 || !membership.isVoter(leader.id()))
+                .orElse(false);
+    }
+
+    private @Nullable SimulatedServer victimOf(ScheduledFault scheduled) {
+        if (scheduled.victim() != ScheduledFault.LEADER) {
+            return servers.get(scheduled.victim() - 1);
+        }
+        return leader().orElse(null);
+    }
+
+    /** The server that considers itself leader in the highest term, if any. */
+    Optional<SimulatedServer> leader() {
+        SimulatedServer leader = null;
+        long term = 0;
+        for (SimulatedServer server : servers) {
+            long its = server.leads() ? server.term() : 0;
+            if (its > term) {
+                leader = server;
+                term = its;
+            }
+        }
+        return Optional.ofNullable(leader);
+    }
+
+    private void beginFigureEight() {
+        if (figureEight.isEmpty() || figureEight.get().isOver()) {
+            leader().ifPresent(leader ->
+                    figureEight = Optional.of(new FigureEight(world, partitions, counters::isFigure8Near, leader)));
+        }
+    }
+
+    /** A network that duplicates messages also does so at the worst moment. */
+    void onSent(Message message) {
+        if (!ended
+                && (plan.networkProfile().duplication() > 0
+                        || plan.networkProfile().staleness() > 0)) {
+            lateSnapshots.onSent(message);
+        }
+        if (!ended && message instanceof AppendEntriesAccepted reply && plan.has(Trait.LATE_SNAPSHOTS)) {
+            insideTail.onAcknowledged(server(reply.from()), server(reply.to()), reply);
+        }
+    }
+
+    private SimulatedServer server(NodeId id) {
+        return servers.get((int) id.value() - 1);
+    }
+
+    /** Sometimes pauses a leader after its core admitted a lease read and before the query runs. */
+    void onLeaseGranted(SimulatedServer leader) {
+        if (!ended && plan.faults().contains(Fault.PAUSE) && leasePauses.chance(0.03)) {
+            world.log("nemesis", () -> "pauses " + leader + " during a lease read");
+            leader.freeze(leasePauses.between(SECOND / 2, 3 * SECOND));
+        }
+    }
+
+    /** Called when a server becomes leader. */
+    void onLeader(SimulatedServer leader) {
+        if (figureEight.isPresent() && !figureEight.get().isOver()) {
+            figureEight.get().onLeader(leader);
+            return;
+        }
+        if (!ended && world.nowNanos() < relaysUntilNanos) {
+            long untilNanos = relaysUntilNanos;
+            world.in(POLL_NANOS, () -> relay(leader, leader.term(), committed(leader), untilNanos)); // it knows by then
+            return;
+        }
+        if (!ended && world.nowNanos() < huntUntilNanos) {
+            long atLarge = draws.logUniform(SECOND / 10_000, SECOND / 5);
+            if (draws.chance(0.4)) { // so that its writes of several terms form one batch
+                servers.get(draws.nextInt(servers.size())).stall(draws.between(2 * SECOND, 5 * SECOND));
+            }
+            boolean crashes = draws.nextBoolean();
+            long away = draws.between(SECOND / 2, 3 * SECOND);
+            world.in(atLarge, () -> {
+                if (ended || !leader.isUp()) {
+                    return;
+                }
+                supervisor.staysDown(leader, away);
+                if (crashes && !leader.hasFailed()) {
+                    supervisor.crash(leader, CrashModes.any(draws));
+                } else {
+                    partitions.isolate(leader, away);
+                }
+            });
+        }
+    }
+
+    /** Draws the number of a different server, if there is one. */
+    private int another(SimulatedServer than, Draws chance) {
+        int drawn = 1 + chance.nextInt(servers.size());
+        return drawn == than.number() ? drawn % servers.size() + 1 : drawn;
+    }
+
+    /** Crashes a server in the same way as a scheduled fault. */
+    void crash(SimulatedServer victim, long awayNanos, Draws chance) {
+        if (!ended && canTakeDown(Fault.CRASH, victim)) {
+            supervisor.staysDown(victim, awayNanos);
+            supervisor.crash(victim, CrashModes.any(chance));
+        }
+    }
+
+    /** Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss. */
+    private boolean canTakeDown(Fault fault, SimulatedServer victim) {
+        boolean wiped = fault == Fault.WIPE;
+        boolean waits = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
+        DataIntegrity integrity = supervisor.integrity();
+        return (wiped || (victim.isUp() && !victim.hasFailed()))
+                && !(plan.isGentle() && integrity.isEnoughDown())
+                && !waits
+                && (fault != Fault.BIT_ROT || integrity.canLose(victim))
+                && (!wiped || integrity.canBeWiped(victim));
+    }
+
+    /** Injects a fault that takes a server down, now or soon. */
+    private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
+        supervisor.staysDown(victim, scheduled.lastsNanos());
+        if (!plan.isGentle() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
+            victim.diskFaults().failReception(true); // the victim will be behind when it returns
+        }
+        switch (scheduled.fault()) {
+            case CRASH -> supervisor.crash(victim, CrashModes.any(chance));
+            case RESTART -> supervisor.close(victim);
+            case POWER_CUT -> {
+                victim.diskFaults().cutPowerAfterHardState(); // that write may be a long time away
+                switch (chance.nextInt(5)) {
+                    case 0 -> victim.diskFaults().cutPowerInHardState();
+                    case 1 -> victim.diskFaults().cutPowerInLog();
+                    default -> victim.diskFaults().cutPowerAfter(1 + chance.nextInt(12));
+                }
+            }
+            case SYNC_FAILURE -> victim.diskFaults().failSync();
+            case IO_ERROR -> victim.diskFaults().failAfter(1 + chance.nextInt(12));
+            case DISK_FULL -> {
+                victim.fill(chance.nextInt(500));
+                world.in(scheduled.lastsNanos(), victim::clear);
+            }
+            case BIT_ROT -> supervisor.rot(victim, chance);
+            case WIPE -> supervisor.wipe(victim, chance.nextBoolean());
+            default -> throw new IllegalStateException(scheduled + " is not known");
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.ScheduledFault;
+import io.balsa.raft.testkit.world.Cut;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.World;
+import java.util.List;
+
+/** Partitions the network in shapes that are known to be hard for Raft, and heals it again. */
+final class Partitions {
+
+    private static final int FLAPS = 6;
+
+    private final World world;
+    private final SimulatedNetwork network;
+    private final List<SimulatedServer> servers;
+
+    Partitions(World world, SimulatedNetwork network, List<SimulatedServer> servers) {
+        this.world = world;
+        this.network = network;
+        this.servers = servers;
+    }
+
+    Cut begin(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
+        Cut cut = cutOf(scheduled, victim.number(), chance);
+        if (scheduled.fault() == Fault.FLAPPING) {
+            for (int i = 0; i < FLAPS; i++) {
+                world.in(i * scheduled.lastsNanos() / FLAPS, () -> hold(cut, scheduled.lastsNanos() / FLAPS / 2));
+            }
+        } else {
+            hold(cut, scheduled.lastsNanos());
+        }
+        return cut;
+    }
+
+    /** Partitions a server for the given time. */
+    void isolate(SimulatedServer victim, long nanos) {
+        Cut cut = cutOff(victim);
+        world.in(nanos, () -> network.heal(cut));
+    }
+
+    /** Leaves the victim connected to only one other server for the given time. */
+    void leaveTo(SimulatedServer last, SimulatedServer victim, long nanos) {
+        Cut cut = new Cut(Fault.ISOLATION, victim::leads);
+        for (SimulatedServer other : servers) {
+            if (!other.equals(victim) && !other.equals(last)) {
+                cut.add(SimulatedNetwork.link(victim.number(), other.number()));
+                cut.add(SimulatedNetwork.link(other.number(), victim.number()));
+            }
+        }
+        hold(cut, nanos);
+    }
+
+    void heal(Cut cut) {
+        network.heal(cut);
+    }
+
+    /** Partitions a server until the returned cut is healed. */
+    Cut cutOff(SimulatedServer victim) {
+        Cut cut = new Cut(Fault.ISOLATION, victim::leads);
+        for (SimulatedServer other : servers) {
+            if (!other.equals(victim)) {
+                cut.add(SimulatedNetwork.link(victim.number(), other.number()));
+                cut.add(SimulatedNetwork.link(other.number(), victim.number()));
+            }
+        }
+        network.cut(cut);
+        return cut;
+    }
+
+    /** Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue. */
+    private void hold(Cut cut, long nanos) {
+        if (network.isFaultFree()) {
+            return;
+        }
+        network.cut(cut);
+        world.in(nanos, () -> network.heal(cut));
+    }
+
+    private Cut cutOf(ScheduledFault scheduled, int victim, Draws chance) {
+        Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1)::leads);
+        int size = servers.size();
+        int[] places = shuffled(size, victim, chance);
+        int smaller = 1 + chance.nextInt(Math.max(1, size / 2));
+        for (int i = 1; i <= size; i++) {
+            for (int j = 1; j <= size; j++) {
+                boolean cuts = switch (scheduled.fault()) {
+                    case SPLIT -> places[i] < smaller != places[j] < smaller;
+                    case DEAFNESS -> j == victim;
+                    case MUTENESS -> i == victim;
+                    case BRIDGE ->
+                        places[i] != 0
+                                && places[j] != 0
+                                && places[i] <= size / 2 != places[j] <= size / 2; // the victim is at position 0
+                    case RING -> Math.abs(places[i] - places[j]) > 1 && Math.abs(places[i] - places[j]) < size - 1;
+                    case HOLES -> chance.chance(0.3);
+                    default -> i == victim || j == victim;
+                };
+                if (cuts && i != j) {
+                    cut.add(SimulatedNetwork.link(i, j));
+                }
+            }
+        }
+        return cut;
+    }
+
+    /** Draws a position for every server, counted from 0. The victim's is 0. */
+    private static int[] shuffled(int size, int victim, Draws chance) {
+        int[] places = new int[size + 1];
+        for (int i = 1; i <= size; i++) {
+            places[i] = i - 1;
+        }
+        for (int i = size; i > 1; i--) {
+            swap(places, i, 1 + chance.nextInt(i));
+        }
+        for (int i = 1; i <= size; i++) {
+            if (places[i] == 0) {
+                swap(places, i, victim);
+                break;
+            }
+        }
+        return places;
+    }
+
+    private static void swap(int[] places, int i, int j) {
+        int kept = places[i];
+        places[i] = places[j];
+        places[j] = kept;
+    }
+}

@@ -1,0 +1,47 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Counts the kinds of corruption found at startup, and those that a leader then repaired. */
+final class RepairCounts {
+
+    private final Coverage coverage;
+    private final Predicate<NodeId> underRepair;
+    private final Map<NodeId, Counter> waiting = new HashMap<>(); // never iterated, so its order does not matter
+
+    RepairCounts(Coverage coverage, Predicate<NodeId> underRepair) {
+        this.coverage = coverage;
+        this.underRepair = underRepair;
+    }
+
+    /** Called when a server has recovered its storage. */
+    void onRecovered(NodeId server, Recovery recovery) {
+        boolean cut = recovery.repair().flatMap(Recovery.Mending::damage).isPresent();
+        boolean damaged = cut || !recovery.snapshots().damaged().isEmpty();
+        coverage.count(Counter.BIT_ROT_DETECTED, damaged ? 1 : 0);
+        coverage.count(Counter.CRC_FAILURES_REFUSED, cut ? 1 : 0);
+        if (!underRepair.test(server)) {
+            waiting.remove(server);
+        } else if (cut) {
+            LogPosition covered = recovery.snapshots().newest().orElse(LogPosition.ZERO);
+            boolean anew = recovery.repair().orElseThrow().last().equals(covered);
+            waiting.put(server, anew ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
+        } else {
+            coverage.count(Counter.MENDING_INTERRUPTED);
+        }
+    }
+
+    /** Called when a server has made more of its log durable. */
+    void onDurable(NodeId server) {
+        if (waiting.containsKey(server) && !underRepair.test(server)) {
+            coverage.count(waiting.remove(server));
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.Recovery;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.oracle.FullReplay;
+import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.world.Cut;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.World;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the server and message events of a run to the oracles, counters and trace. */
+final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
+
+    private final World world;
+    private final SafetyOracle oracle;
+    private final CoverageWatch counters;
+    private final Coverage coverage;
+    private final long[] latest; // by link: the highest sequence number delivered
+    private final TraceWriter traceWriter;
+    private final RepairCounts repairs;
+    private final MembershipTracker tracker;
+    private final Optional<FullReplay> replay;
+    private final Plan plan;
+    private @Nullable Nemesis nemesis;
+    private @Nullable Operator operator;
+
+    RunWatch(World world, SafetyOracle oracle, CoverageWatch counters, MembershipTracker tracker, Plan plan) {
+        int servers = plan.size();
+        replay = plan.has(Trait.DURABLE) ? Optional.of(new FullReplay(plan.config())) : Optional.empty();
+        this.plan = plan;
+        this.tracker = tracker;
+        this.world = world;
+        this.oracle = oracle;
+        this.counters = counters;
+        coverage = counters.coverage();
+        traceWriter = new TraceWriter(world, servers);
+        repairs = new RepairCounts(coverage, oracle::isUnderRepair);
+        latest = new long[SimulatedNetwork.link(servers, servers) + 1];
+    }
+
+    /** Connects the fault injectors and operators that react to events. */
+    void connect(Nemesis itsNemesis, Operator itsOperator) {
+        nemesis = itsNemesis;
+        operator = itsOperator;
+    }
+
+    private Operator operator() {
+        return Objects.requireNonNull(operator);
+    }
+
+    private Nemesis nemesis() {
+        return Objects.requireNonNull(nemesis);
+    }
+
+    // --- servers ---
+
+    @Override
+    public void onStart(SimulatedServer server, StoredState stored, List<EntryRun> runs) {
+        if (world.isTraced()) {
+            traceWriter.start(server, stored);
+        }
+        tracker.onStart(server.id(), stored);
+        oracle.onStart(server.id(), stored, runs);
+        counters.onStart(server.id(), stored, runs);
+    }
+
+    @Override
+    public void onRecovered(SimulatedServer server, Recovery recovery) {
+        counters.onRecovered(recovery.cutBytes(), recovery.slotLost());
+        repairs.onRecovered(server.id(), recovery);
+        boolean rots = plan.faults().contains(Fault.BIT_ROT);
+        if (plan.has(Trait.FILE_SNAPSHOTS)
+                && !rots
+                && !recovery.snapshots().damaged().isEmpty()) {
+            throw new Violation(
+                    "P5",
+                    server + " published an incomplete file set: "
+                            + recovery.snapshots().damaged());
+        }
+    }
+
+    @Override
+    public void onGone(SimulatedServer server) {
+        tracker.onGone(server.id());
+        oracle.onCrash(server.id());
+        oracle.fullCheck();
+        counters.onCrash(server.id());
+    }
+
+    @Override
+    public void onWritten(SimulatedServer server, HardState state) {
+        counters.onWritten(server.id(), state);
+    }
+
+    @Override
+    public void onWritten(SimulatedServer server, EntryRun run) {
+        counters.onWritten(server.id(), run);
+    }
+
+    @Override
+    public void onWritten(SimulatedServer server, SnapshotInfo installed) {
+        world.note(installed.index());
+        counters.onLogCut(server.id());
+    }
+
+    @Override
+    public void onCompacted(SimulatedServer server, long index) {
+        world.note(index);
+        counters.onLogCut(server.id());
+    }
+
+    @Override
+    public void onCaptured(SimulatedServer server) {
+        oracle.onCaptured(server.id());
+    }
+
+    @Override
+    public void onLeaseRead(SimulatedServer server, long index) {
+        oracle.onLeaseRead(server.id(), index);
+        oracle.onLeaseUsed(server.id(), server.nanoTime());
+        counters.onLeaseRead();
+    }
+
+    @Override
+    public void onCorrupted(SimulatedServer server) {
+        oracle.onCorrupted(server.id());
+    }
+
+    @Override
+    public void onSnapshotTaken(SimulatedServer server, SnapshotInfo snapshot) {
+        world.note(snapshot.index());
+        world.log(server, () -> "has taken a " + snapshot);
+        oracle.onSnapshotTaken(server.id(), snapshot);
+        counters.onSnapshotPublished(server.id(), snapshot);
+    }
+
+    @Override
+    public void onSnapshotReceived(SimulatedServer server, SnapshotInfo snapshot) {
+        world.note(snapshot.index());
+        world.log(server, () -> "has received a " + snapshot);
+        oracle.onSnapshotReceived(server.id(), snapshot);
+        counters.onSnapshotPublished(server.id(), snapshot);
+    }
+
+    @Override
+    public void onRestored(SimulatedServer server, SnapshotInfo snapshot) {
+        world.note(snapshot.index());
+        world.log(server, () -> "is restored from a " + snapshot);
+        oracle.onRestored(server.id(), snapshot);
+    }
+
+    @Override
+    public void onResumed(SimulatedServer server, LogPosition last) {
+        world.note(last.index());
+        world.log(server, () -> "resumes its database after " + last);
+        oracle.onResumed(server.id(), last);
+        coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
+    }
+
+    @Override
+    public void onTransaction(SimulatedServer server) {
+        oracle.onTransaction(server.id());
+    }
+
+    @Override
+    public void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex) {
+        replay.orElseThrow().check(server.id(), records, dataIndex);
+    }
+
+    @Override
+    public void onApplying(EntryRun run, long first, long last) {
+        if (replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+            for (long index = first; index <= last; index++) {
+                replay.get().onApplied(run, index, new byte[0]);
+            }
+        }
+    }
+
+    @Override
+    public void onStep(SimulatedServer server, RaftCore core, Input input) {
+        oracle.onStep(server.id(), core, input);
+        counters.onStep(server.id(), core, input);
+    }
+
+    @Override
+    public void onReady(SimulatedServer server, RaftCore core, Ready ready) {
+        world.note(ready.term() * 31 + ready.commitIndex());
+        if (world.isTraced()) {
+            traceWriter.ready(server, ready);
+        }
+        tracker.onReady(server.id(), core, ready);
+        oracle.onReady(server.id(), core, ready);
+        if (plan.has(Trait.VALIDATOR)) {
+            InvalidCommands.checkAppended(server, ready);
+        }
+        for (Notice notice : ready.notices()) {
+            if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
+                oracle.fullCheck();
+                nemesis().onLeader(server);
+                operator().onLeader();
+            } else if (notice instanceof Notice.MembershipChanged change
+                    && change.membership().isJoint()) {
+                operator().onJoint(server, ready.role() == RaftRole.LEADER);
+            } else if (notice instanceof Notice.StoreLost lost) {
+                operator().onStoreLost(server, lost);
+            } else if (notice instanceof Notice.LeaseReady) {
+                nemesis().onLeaseGranted(server);
+            }
+        }
+        counters.onReady(server.id(), ready);
+    }
+
+    @Override
+    public void onDurable(SimulatedServer server, long number) {
+        repairs.onDurable(server.id());
+        tracker.onDurable(server.id(), number);
+        oracle.onDurable(server.id(), number);
+        counters.onDurable(server.id(), number);
+    }
+
+    @Override
+    public void onApplied(SimulatedServer server, EntryRun run, long index, byte[] result) {
+        world.note(index);
+        oracle.onApplied(server.id(), run, index, result);
+        counters.onApplied(run, index, result);
+        replay.ifPresent(full -> full.onApplied(run, index, result));
+    }
+
+    @Override
+    public void onFailed(SimulatedServer server, Throwable cause) {
+        nemesis().supervisor().onFailed(server, cause);
+    }
+
+    @Override
+    public void onLate(SimulatedServer server, Agent agent, long nanos) {
+        if (agent.name().equals("consensus")) {
+            counters.onPaused(server.id(), nanos);
+        }
+    }
+
+    // --- messages ---
+
+    @Override
+    public void onSend(SimulatedServer server, Message message) {
+        world.log(Trace.MessageEvent.SENT, message);
+        oracle.onSent(message);
+        counters.onSent(message);
+        nemesis().onSent(message);
+        if (message instanceof InstallSnapshot) {
+            operator().onSnapshotSent();
+        }
+    }
+
+    @Override
+    public void onDelivered(Message message, int link, long sentNumber) {
+        if (sentNumber < latest[link]) {
+            coverage.count(Counter.MESSAGES_REORDERED);
+        } else {
+            latest[link] = sentNumber;
+        }
+        if (message instanceof NodeMessage beside) {
+            counters.onDelivered(beside);
+        }
+        world.log(Trace.MessageEvent.DELIVERED, message);
+    }
+
+    @Override
+    public void onLost(Message message) {
+        coverage.count(Counter.MESSAGES_DROPPED);
+        world.log(Trace.MessageEvent.LOST, message);
+    }
+
+    @Override
+    public void onRepeated(Message message) {
+        coverage.count(Counter.MESSAGES_DUPLICATED);
+        world.log(Trace.MessageEvent.REPEATED, message);
+    }
+
+    @Override
+    public void onFirstStopped(Cut cut) {
+        switch (cut.shape()) {
+            case DEAFNESS, MUTENESS -> coverage.count(Counter.ONE_WAY_PARTITIONS);
+            case BRIDGE -> coverage.count(Counter.BRIDGES);
+            case RING -> coverage.count(Counter.RINGS);
+            case ISOLATION -> {
+                if (cut.victimLeads()) {
+                    coverage.count(Counter.LEADERS_ISOLATED);
+                }
+            }
+            default -> world.log("network", () -> "a cut stops messages: " + cut.shape());
+        }
+    }
+
+    @Override
+    public void onStopped(Message message) {
+        coverage.count(Counter.MESSAGES_DROPPED);
+        world.log(Trace.MessageEvent.STOPPED, message);
+    }
+}

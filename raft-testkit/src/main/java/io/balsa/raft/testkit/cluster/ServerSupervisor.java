@@ -1,0 +1,268 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.world.CrashModes;
+import io.balsa.raft.testkit.world.FailureCauses;
+import io.balsa.raft.testkit.world.World;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+
+/** Crashes and restarts servers, corrupts their disks, and restarts those that stopped on a failure. */
+final class ServerSupervisor {
+
+    private static final long SECOND = 1_000_000_000L;
+
+    private final World world;
+    private final List<SimulatedServer> servers;
+    private final CoverageWatch counters;
+    private final Coverage coverage;
+    private final MembershipTracker tracker;
+    private final DataIntegrity integrity;
+    private final Draws draws;
+    private final BitSet abandoned = new BitSet(); // servers that are not restarted for now
+    private final BitSet again = new BitSet(); // servers that lose power again soon after they start
+    private final long[] downNanos; // by server: the length of its next outage
+    private Optional<Violation> violation = Optional.empty();
+    private Runnable onCrash = () -> {};
+    private IntConsumer onEnd = server -> {};
+    private int crashes;
+    private boolean faultsEnded;
+
+    ServerSupervisor(
+            World world,
+            Plan plan,
+            List<SimulatedServer> servers,
+            CoverageWatch counters,
+            MembershipTracker tracker,
+            Predicate<NodeId> underRepair) {
+        this.world = world;
+        this.servers = servers;
+        this.counters = counters;
+        this.tracker = tracker;
+        coverage = counters.coverage();
+        integrity = new DataIntegrity(tracker, plan.initialMembership(), servers, underRepair);
+        draws = Draws.stream(plan.seed(), "caretaker");
+        for (int number = 1; number <= plan.size(); number++) {
+            again.set(number, plan.faults().contains(Fault.POWER_CUT) && draws.chance(0.5));
+        }
+        downNanos = new long[plan.size() + 1];
+    }
+
+    /** Tracks which servers still have all their durable data. */
+    DataIntegrity integrity() {
+        return integrity;
+    }
+
+    CoverageWatch counters() {
+        return counters;
+    }
+
+    /** Registers a listener for crashes. */
+    void onCrash(Runnable listener) {
+        onCrash = listener;
+    }
+
+    /**
+     * Registers a listener that receives the number of each server whose process ends while its machine keeps running.
+     */
+    void onEnd(IntConsumer listener) {
+        onEnd = listener;
+    }
+
+    /** The number of process and machine crashes so far. */
+    int crashes() {
+        return crashes;
+    }
+
+    /** The violation found when a node stopped. It is stored because a future swallows what its callbacks throw. */
+    Optional<Violation> violation() {
+        return violation;
+    }
+
+    /** Stops injecting crashes. */
+    void endFaults() {
+        faultsEnded = true;
+        for (SimulatedServer server : servers) {
+            server.diskFaults().endFaults();
+            server.diskFaults().failReception(false);
+            server.clear();
+            server.thaw();
+        }
+    }
+
+    // --- stopping servers ---
+
+    /** Sets the length of this server's next outage, whatever causes it. */
+    void staysDown(SimulatedServer victim, long nanos) {
+        downNanos[victim.number()] = nanos;
+    }
+
+    void crash(SimulatedServer victim, SimulatedDisk.Crash mode) {
+        crashes++;
+        world.log(victim, () -> "crashes, " + mode);
+        victim.crash(mode);
+        if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
+            onEnd.accept(victim.number());
+        }
+        comeBack(victim);
+        onCrash.run();
+    }
+
+    void close(SimulatedServer victim) {
+        world.log(victim, () -> "is closed by its operator");
+        victim.close();
+        onEnd.accept(victim.number());
+        comeBack(victim);
+    }
+
+    /** Takes a server down until {@link #bringBack} is called. */
+    void abandon(SimulatedServer server) {
+        abandoned.set(server.number());
+        server.crash(SimulatedDisk.Crash.PROCESS_ONLY);
+        onEnd.accept(server.number());
+    }
+
+    /** Brings all servers back. */
+    void bringBack() {
+        abandoned.clear();
+        servers.forEach(this::start);
+    }
+
+    void bringBack(SimulatedServer server) {
+        abandoned.clear(server.number());
+        start(server);
+    }
+
+    private void comeBack(SimulatedServer victim) {
+        world.in(downNanos[victim.number()], () -> {
+            if (!abandoned.get(victim.number())) {
+                start(victim);
+            }
+        });
+    }
+
+    /** Handles a power cut in the middle of a disk operation. */
+    void onPowerCut() {
+        for (SimulatedServer server : servers) {
+            if (server.isPowerless()) {
+                boolean isCounted = counters.isBetweenWrites(server.id()); // when the process is gone
+                boolean between = server.diskFaults().wentBetweenWrites() && !isCounted;
+                coverage.count(Counter.CRASHES_BETWEEN_WRITES, between ? 1 : 0);
+                again.set(server.number(), draws.chance(0.4));
+                crash(server, CrashModes.torn(draws));
+            }
+        }
+    }
+
+    /** Handles a node that stopped itself on a failure, as it should: it is restarted after a delay. */
+    void onFailed(SimulatedServer victim, Throwable cause) {
+        if (!FailureCauses.isStorageFailure(cause) || !victim.diskFaults().hasHit()) {
+            violation = Optional.of(FailureCauses.violationIn(cause)
+                    .orElseGet(() -> new Violation("A1", victim + " has stopped by itself: " + cause, cause)));
+            return;
+        }
+        world.log(victim, () -> "stops: " + cause.getMessage());
+        if (victim.diskFaults().hasFailedSync()) {
+            coverage.count(Counter.SYNC_FAILURES);
+        }
+        coverage.count(Counter.RECEPTION_SYNC_FAILURES, victim.diskFaults().hasFailedReception() ? 1 : 0);
+        world.in(SECOND / 10, () -> {
+            if (victim.hasFailed()) {
+                victim.diskFaults().endFaults();
+                victim.clear();
+                crash(victim, CrashModes.any(draws));
+            }
+        });
+    }
+
+    // --- corruption ---
+
+    /**
+     * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt last batch looks like a torn
+     * write, and discarding it could lose committed entries.
+     */
+    void rot(SimulatedServer victim, Draws chance) {
+        victim.diskFaults().endFaults();
+        victim.clear();
+        close(victim);
+        integrity.onDataLost(victim);
+        victim.rot(chance);
+    }
+
+    /**
+     * Replaces a server's disk with an empty one. The server restarts with its original configuration, or as a joining
+     * node.
+     *
+     * @param joins whether it restarts as a joining node; a server outside the initial membership always does
+     */
+    void wipe(SimulatedServer victim, boolean joins) {
+        if (victim.isUp()) {
+            crash(victim, SimulatedDisk.Crash.PROCESS_ONLY);
+        } else if (integrity.cannotStart(victim)) {
+            comeBack(victim);
+        }
+        world.log(victim, () -> "gets an empty disk" + (joins ? ", and starts in join mode" : ""));
+        Membership seedMembers = tracker.committed();
+        victim.wipe(joins, seedMembers);
+        integrity.renew(victim);
+        tracker.onWiped(victim.id());
+    }
+
+    // --- starting servers ---
+
+    /**
+     * Starts a server. The start must succeed unless the term or vote is corrupt, in which case the node must report
+     * that.
+     */
+    void start(SimulatedServer server) {
+        if (server.isUp() || integrity.cannotStart(server)) {
+            return;
+        }
+        if (!faultsEnded && again.get(server.number())) {
+            again.clear(server.number());
+            server.diskFaults().cutPowerAfter(1 + draws.nextInt(30)); // possibly during recovery
+        }
+        if (!faultsEnded) {
+            server.database().injectFaults();
+        }
+        Optional<SimulatedServer.Refusal> refusal = server.start();
+        if (refusal.isPresent() && refusal.get().hasDiskFault()) {
+            world.log(server, () -> "cannot start: " + refusal.get().reason());
+            server.diskFaults().endFaults();
+            server.clear();
+            crash(server, CrashModes.any(draws));
+            return;
+        }
+        if (refusal.isEmpty()) {
+            integrity.started(server);
+            return;
+        }
+        if (!integrity.isCorrupted(server)) {
+            throw new Violation("D7", server + " cannot start: " + refusal.get().reason());
+        }
+        world.log(server, () -> "refuses to start: " + refusal.get().reason());
+        coverage.count(Counter.BIT_ROT_DETECTED);
+        coverage.count(Counter.CRC_FAILURES_REFUSED, refusal.get().isLogCorruption() ? 1 : 0);
+        integrity.onStartRefused(server);
+    }
+
+    /** The servers that are still able to start. */
+    List<SimulatedServer> startable() {
+        List<SimulatedServer> startable = new ArrayList<>(servers);
+        startable.removeIf(integrity::cannotStart);
+        return startable;
+    }
+}

@@ -1,0 +1,147 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.plan.ClientStep;
+import io.balsa.raft.testkit.plan.Decisions;
+import io.balsa.raft.testkit.workload.Call;
+import io.balsa.raft.testkit.workload.Workload;
+import io.balsa.raft.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A client that sends one request at a time, each to a random server. */
+final class SimulatedClient {
+
+    private static final long PATIENCE_NANOS = 3_000_000_000L;
+    // keeps the numbers of flood requests apart from those of steps
+    private static final long FLOOD_STEPS = 1_000_000_000L;
+
+    private record Unanswered(SimulatedServer server, RaftNode node) {
+
+        boolean isDue() {
+            return server.node().map(node::equals).orElse(false);
+        }
+    }
+
+    private final World world;
+    private final Decisions decisions;
+    private final Workload workload;
+    private final List<SimulatedServer> servers;
+    private final int number;
+    private List<SimulatedServer> asked; // the servers that it sends to
+    private final List<Unanswered> unanswered = new ArrayList<>();
+    private long steps;
+    private long floods;
+    private long finished;
+    private boolean working;
+    private boolean stopped = true;
+
+    SimulatedClient(World world, Decisions decisions, Workload workload, List<SimulatedServer> servers, int number) {
+        this.world = world;
+        this.decisions = decisions;
+        this.workload = workload;
+        this.servers = servers;
+        asked = servers;
+        this.number = number;
+    }
+
+    /** Starts or resumes sending requests. */
+    void start() {
+        stopped = false;
+        next();
+    }
+
+    /** Stops sending new requests. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Enters the liveness phase: see {@link Decisions#FIRST_LIVENESS_STEP}. */
+    void beginLivenessPhase() {
+        steps = Decisions.FIRST_LIVENESS_STEP - 1;
+    }
+
+    /** Sends only to these servers from now on. A permanently partitioned server would never reply. */
+    void turnTo(List<SimulatedServer> some) {
+        asked = List.copyOf(some);
+    }
+
+    /** Sends to any server from now on. */
+    void turnToAll() {
+        asked = servers;
+    }
+
+    /** Whether a request is pending on the current incarnation of one of these servers. */
+    boolean isWaitingFor(List<SimulatedServer> some) {
+        return unanswered.stream().anyMatch(question -> question.isDue() && some.contains(question.server));
+    }
+
+    /** Floods this server with requests, in addition to the regular steps. */
+    void flood(SimulatedServer server, Draws chance) {
+        Optional<RaftNode> node = server.node();
+        Optional<StateMachine> machine = server.machine();
+        if (!stopped && node.isPresent() && machine.isPresent()) {
+            long mine = FLOOD_STEPS + ++floods;
+            workload.flood(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {}));
+        }
+    }
+
+    private void next() {
+        if (stopped || working) {
+            return;
+        }
+        working = true;
+        long mine = ++steps;
+        ClientStep step = decisions.step(number, mine);
+        world.in(step.pauseNanos(), () -> take(mine, step));
+    }
+
+    private void take(long mine, ClientStep step) {
+        if (stopped || step.server() < 1) {
+            finishStep(mine);
+            return;
+        }
+        Draws chance = new Draws(step.chance());
+        SimulatedServer server = serverFor(step, chance);
+        Optional<RaftNode> node = server.node();
+        Optional<StateMachine> machine = server.machine();
+        if (node.isEmpty() || machine.isEmpty()) {
+            finishStep(mine);
+            return;
+        }
+        // The server may crash and never reply, so continue after a timeout.
+        world.in(PATIENCE_NANOS, () -> finishStep(mine));
+        Unanswered question = new Unanswered(server, node.get());
+        unanswered.removeIf(earlier -> !earlier.isDue());
+        unanswered.add(question);
+        workload.operate(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {
+            unanswered.remove(question);
+            finishStep(mine);
+        }));
+    }
+
+    /** Picks the server for a step: often one that considers itself leader, although it may be deposed. */
+    private SimulatedServer serverFor(ClientStep step, Draws chance) {
+        int drawn = step.server() - 1;
+        if (chance.nextBoolean()) {
+            for (int i = 0; i < asked.size(); i++) {
+                SimulatedServer server = asked.get((drawn + i) % asked.size());
+                if (server.leads()) {
+                    return server;
+                }
+            }
+        }
+        return asked.get(drawn % asked.size());
+    }
+
+    private void finishStep(long mine) {
+        if (finished < mine) {
+            finished = mine;
+            working = false;
+            next();
+        }
+    }
+}

@@ -1,0 +1,520 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.Workload;
+import io.balsa.raft.testkit.world.HostedMachine;
+import io.balsa.raft.testkit.world.ServerClock;
+import io.balsa.raft.testkit.world.ServerDisk;
+import io.balsa.raft.testkit.world.SimulatedCheckpoints;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.World;
+import io.balsa.raft.testkit.world.WorldScheduler;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated server: the real node and file storage on a simulated disk, across crashes and restarts. */
+final class SimulatedServer {
+
+    /**
+     * A failed start.
+     *
+     * @param cause the storage's exception
+     * @param hasDiskFault whether an injected disk fault explains it
+     */
+    record Refusal(StorageException cause, boolean hasDiskFault) {
+
+        /** A description for the trace. */
+        String reason() {
+            return cause.toString();
+        }
+
+        /** Whether the cause is a corrupt log. */
+        boolean isLogCorruption() {
+            return cause instanceof CorruptionException damage && damage.index() > 0;
+        }
+    }
+
+    /** The settings and collaborators that all servers of a cluster share. */
+    record Setup(
+            World world,
+            SimulatedNetwork network,
+            ServerWatcher watcher,
+            Plan plan,
+            Workload workload,
+            Coverage coverage,
+            LongConsumer meanwhile) {}
+
+    private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
+
+    private static final long SCRUBBED_BYTES = 64 * 1024; // per second
+    private static final String NO_SPACE = "No space left on device"; // the disk's error message
+
+    private final Setup setup;
+    private final int number;
+    private final NodeId id;
+    private final ServerDisk diskFaults;
+    private final ServerClock clock;
+    private final Draws draws;
+    private final ServerDatabase database;
+    private SimulatedDisk disk;
+    private Membership initialMembership; // passed at every start, whatever the disk holds
+    private @Nullable NodeRuntime node;
+    private @Nullable WorldScheduler agents;
+    private @Nullable StateMachine machine;
+    private @Nullable FileStorage files;
+    private LogPosition newestSnapshot = LogPosition.ZERO;
+    private long frozenUntilNanos;
+    private long stallNanos;
+    private long syncStallNanos;
+    private long stalledUntilNanos;
+    private boolean failed;
+    private boolean full;
+    private boolean syncing;
+    private boolean starting;
+    private boolean closing;
+    private int incarnations;
+    private int disks = 1;
+    private long storeId;
+
+    /** A server with an empty disk, not started. */
+    SimulatedServer(Setup setup, int number) {
+        this.setup = setup;
+        this.number = number;
+        id = new NodeId(number);
+        diskFaults = new ServerDisk(Draws.stream(setup.plan.seed(), "disk of " + id));
+        disk = new SimulatedDisk("disk of " + id, diskFaults);
+        initialMembership = setup.plan.initialMembership().contains(id)
+                ? setup.plan.initialMembership()
+                : seedsAmong(setup.plan.initialMembership());
+        draws = Draws.stream(setup.plan.seed(), "server " + id);
+        int drift = setup.plan.driftPpm();
+        clock = new ServerClock(setup.world, draws.between(0, 1L << 40), (int) draws.between(-drift, drift));
+        database = new ServerDatabase(this, setup);
+    }
+
+    /** Its number, from 1. */
+    int number() {
+        return number;
+    }
+
+    NodeId id() {
+        return id;
+    }
+
+    /** Whether it joins the cluster rather than bootstrapping it. */
+    boolean joins() {
+        return !initialMembership.contains(id);
+    }
+
+    /** The time on its own clock. */
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    /** The id of the store on its disk; 0 until there is one. */
+    long storeId() {
+        return storeId;
+    }
+
+    /** Whether its disk was ever wiped. */
+    boolean wasWiped() {
+        return disks > 1;
+    }
+
+    /** The membership in effect on this server; empty while it is down. */
+    Optional<Membership> membership() {
+        return node().map(running -> running.status().membership());
+    }
+
+    /**
+     * Replaces the disk with an empty one. The server must be down.
+     *
+     * @param joins whether it restarts as a joining node; a server outside the initial membership always does
+     * @param seedMembers the members from which its seeds are chosen
+     */
+    void wipe(boolean joins, Membership seedMembers) {
+        disks++;
+        database.delete();
+        disk = new SimulatedDisk("disk " + disks + " of " + id, diskFaults);
+        storeId = 0;
+        newestSnapshot = LogPosition.ZERO;
+        boolean founds = !joins && setup.plan.initialMembership().contains(id);
+        initialMembership = founds ? setup.plan.initialMembership() : seedsAmong(seedMembers);
+    }
+
+    /** A joining node is given all voters, or in half of the cases only one, which need not be the leader. */
+    private Membership seedsAmong(Membership cluster) {
+        Membership all = Plan.without(cluster, id);
+        Draws chance = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
+        List<Member> voters = List.copyOf(all.members().values());
+        return chance.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(chance.nextInt(voters.size()))));
+    }
+
+    /** Corrupts durable data on its disk. */
+    void rot(Draws chance) {
+        setup.watcher.onCorrupted(this);
+        disk.rotWritten(chance);
+    }
+
+    /** The end of the last snapshot that it took or received. */
+    LogPosition newestSnapshot() {
+        return newestSnapshot;
+    }
+
+    void onSnapshotPublished(SnapshotInfo snapshot) {
+        newestSnapshot = snapshot.last();
+    }
+
+    /** One of this running server's snapshots as a single message; empty if it is gone or corrupt. */
+    Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
+        try {
+            return diskFaults.withoutFaults(() -> Objects.requireNonNull(files)
+                    .openSnapshot(last)
+                    .map(source -> {
+                        try (source) {
+                            ByteBuffer bytes =
+                                    ByteBuffer.allocate((int) source.info().sizeBytes());
+                            source.read(0, bytes);
+                            return new InstallSnapshot(
+                                    term(), id, follower, source.info(), 0, SnapshotBytes.of(bytes.flip()));
+                        }
+                    }));
+        } catch (StorageException e) {
+            return Optional.empty();
+        }
+    }
+
+    ServerDatabase database() {
+        return database;
+    }
+
+    /** One disk operation on behalf of the database, which any armed fault may hit. */
+    void touchDisk() {
+        try {
+            disk.list();
+        } catch (IOException e) {
+            throw new StorageException("the database failed", e);
+        }
+    }
+
+    /** Its disk faults. */
+    ServerDisk diskFaults() {
+        return diskFaults;
+    }
+
+    /** The node, while the process runs and has not failed. */
+    Optional<RaftNode> node() {
+        return failed ? Optional.empty() : Optional.ofNullable(node);
+    }
+
+    /** Whether it is up and considers itself leader. */
+    boolean leads() {
+        NodeRuntime running = node;
+        return running != null && !failed && running.status().isLeader();
+    }
+
+    /** Its current term; 0 while it is down. */
+    long term() {
+        return node().map(running -> running.status().term()).orElse(0L);
+    }
+
+    /** Whether its process has paused since then. */
+    boolean hasPausedSince(long nanos) {
+        return frozenUntilNanos > nanos;
+    }
+
+    /** The state machine of the current incarnation. */
+    Optional<StateMachine> machine() {
+        return Optional.ofNullable(machine);
+    }
+
+    /** Whether {@link #start} is running. */
+    boolean isStarting() {
+        return starting;
+    }
+
+    /** Whether the process is running, even if its node has failed. */
+    boolean isUp() {
+        return node != null;
+    }
+
+    /** Whether its machine has no power, so that it is about to crash. */
+    boolean isPowerless() {
+        return diskFaults.isPowerless();
+    }
+
+    /** Whether an injected disk fault justifies a start that fails with this cause. */
+    private boolean mayRefuse(Throwable cause) {
+        return diskFaults.hasHit() || lacksSpace(cause);
+    }
+
+    private boolean lacksSpace(Throwable cause) {
+        for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
+            if (full && NO_SPACE.equals(reason.getMessage())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the node has failed while its process still runs. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /**
+     * Starts the process.
+     *
+     * @return the reason if the start failed
+     */
+    Optional<Refusal> start() {
+        failed = false;
+        incarnations++;
+        Draws chance = Draws.stream(setup.plan.seed(), "life " + incarnations + " of " + id);
+        WorldScheduler scheduler = new WorldScheduler(setup.world, new OwnHost());
+        FileStorage storage = FileStorage.builder(disk)
+                .segmentBytes(setup.plan.sizes().segmentBytes())
+                .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUBBED_BYTES : 0)
+                .build();
+        StateMachine fresh = setup.workload.machine(number);
+        NodeParts parts = new NodeParts(
+                "simulated",
+                id,
+                initialMembership,
+                host(fresh),
+                new WatchedStorage(storage, this, setup.watcher, setup.coverage),
+                setup.network.transport(),
+                setup.plan.config(),
+                Runnable::run,
+                new EventEmitter(id),
+                new NodeParts.Options(
+                        true, Map.of(), InvalidCommands.validators(setup.plan, number), database.takeRebuildRequest()));
+        NodeRuntime started =
+                new NodeRuntime(parts, new Seams(clock, chance, scheduler, new ServerProbe(this, setup.watcher)));
+        agents = scheduler;
+        files = storage;
+        node = started;
+        machine = fresh;
+        starting = true;
+        try {
+            started.start();
+        } catch (StorageException e) {
+            requirePower();
+            boolean excused = mayRefuse(e);
+            crash(SimulatedDisk.Crash.PROCESS_ONLY);
+            return Optional.of(new Refusal(e, excused));
+        } finally {
+            starting = false;
+        }
+        storeId = started.identity().storeId();
+        var unused = started.terminated().whenComplete((done, cause) -> onEnd(started, cause));
+        return Optional.empty();
+    }
+
+    private StateMachine host(StateMachine fresh) {
+        Optional<SimulatedCheckpoints> checkpoints = setup.plan.has(Trait.FILE_SNAPSHOTS)
+                ? Optional.of(new SimulatedCheckpoints(disk, () -> full, setup.coverage))
+                : Optional.empty();
+        HostedMachine hosted = new HostedMachine(
+                fresh, () -> setup.watcher.onCaptured(this), database.connect(fresh), checkpoints, setup.coverage);
+        return setup.plan.has(Trait.BATCH_APPLY) ? hosted.batched() : hosted.unbatched();
+    }
+
+    private void onEnd(NodeRuntime ended, @Nullable Throwable cause) {
+        if (cause != null && ended.equals(node)) {
+            failed = true;
+            setup.watcher.onFailed(this, cause);
+        }
+    }
+
+    /** Ends the process at once, and the machine with it if the mode says so. */
+    void crash(SimulatedDisk.Crash mode) {
+        kill();
+        disk.crash(mode, draws);
+        database.crash();
+        if (setup.plan.has(Trait.FILE_SNAPSHOTS)
+                && diskFaults.withoutFaults(() -> SimulatedCheckpoints.hasFilesInOldFormat(disk))) {
+            throw new Violation("P5", this + " stores a file set under storage format 1");
+        }
+    }
+
+    /** Shuts down cleanly. */
+    void close() {
+        NodeRuntime running = node;
+        if (running != null) {
+            closing = true;
+            try {
+                running.close();
+            } finally {
+                closing = false;
+            }
+            requirePower();
+            kill();
+        }
+    }
+
+    /** A node catches whatever its storage throws on close, but a power cut must still crash the machine. */
+    private void requirePower() {
+        if (isPowerless()) {
+            throw new SimulatedDisk.PowerCut(0);
+        }
+    }
+
+    /** Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks. */
+    void whileDiskSyncs() {
+        NodeRuntime mine = node;
+        boolean stalled = syncStallNanos > 0;
+        if (closing || syncing || mine == null || !(stalled || draws.chance(0.05))) {
+            return;
+        }
+        long nanos = stalled ? syncStallNanos : draws.logUniform(100_000, 30_000_000);
+        syncStallNanos = 0;
+        stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
+        syncing = true;
+        try {
+            setup.meanwhile.accept(nanos);
+        } finally {
+            syncing = false;
+        }
+        if (!mine.equals(node) || failed) {
+            throw new ProcessGone();
+        }
+    }
+
+    /** Whether its disk is stalled. A stall cannot be ended early. */
+    boolean isStalled() {
+        return setup.world.nowNanos() < stalledUntilNanos;
+    }
+
+    /** Whether one of its threads is blocked on the disk. */
+    boolean isSyncing() {
+        return syncing;
+    }
+
+    private void kill() {
+        diskFaults.restarted();
+        WorldScheduler running = agents;
+        if (running != null) {
+            running.kill();
+        }
+        setup.network.disconnect(number);
+        if (node != null) {
+            setup.watcher.onGone(this);
+        }
+        node = null;
+        agents = null;
+        machine = null;
+        frozenUntilNanos = 0;
+        stallNanos = 0;
+        syncStallNanos = 0;
+        stalledUntilNanos = 0;
+        failed = false;
+    }
+
+    /** Pauses the process for at least this long, like a garbage collection. */
+    void freeze(long nanos) {
+        frozenUntilNanos = Math.max(frozenUntilNanos, setup.world.nowNanos() + nanos);
+    }
+
+    /** Stalls the next disk access for the given time, or the next sync, during which other events run. */
+    void stall(long nanos) {
+        if (draws.nextBoolean()) {
+            stallNanos = nanos;
+        } else {
+            syncStallNanos = Math.min(nanos, LONGEST_SYNC_NANOS);
+        }
+    }
+
+    /** Limits the free disk space. */
+    void fill(long freeBytes) {
+        full = true;
+        disk.capacity(disk.usedBytes() + freeBytes);
+    }
+
+    /** Lifts the limit on disk space. */
+    void clear() {
+        full = false;
+        disk.capacity(Long.MAX_VALUE);
+    }
+
+    /** Resumes a paused process. */
+    void thaw() {
+        frozenUntilNanos = 0;
+        stallNanos = 0;
+        syncStallNanos = 0;
+        WorldScheduler running = agents;
+        if (running != null) {
+            running.resume();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "server " + number;
+    }
+
+    private final class OwnHost implements WorldScheduler.Host {
+
+        /** Draws the length of a duty cycle. Agents that use the disk take longer. */
+        @Override
+        public long cycleNanos(Agent agent) {
+            return switch (agent.name()) {
+                case "log" -> stalled() + (draws.between(32_000, 64_000) << draws.nextInt(8));
+                case "snapshot" -> draws.between(32_000, 64_000) << draws.nextInt(12);
+                case "load" -> draws.between(16_000, 32_000) << draws.nextInt(8);
+                default -> draws.between(1_000, 20_000);
+            };
+        }
+
+        private long stalled() {
+            long nanos = stallNanos;
+            stallNanos = 0;
+            stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
+            return nanos;
+        }
+
+        @Override
+        public long frozenUntilNanos() {
+            return frozenUntilNanos;
+        }
+
+        @Override
+        public long worldNanos(long nanos) {
+            return clock.worldNanos(nanos);
+        }
+
+        @Override
+        public void onLate(Agent agent, long nanos) {
+            setup.watcher.onLate(SimulatedServer.this, agent, nanos);
+        }
+    }
+}

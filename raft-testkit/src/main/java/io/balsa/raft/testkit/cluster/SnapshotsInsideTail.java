@@ -1,0 +1,52 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.World;
+
+/**
+ * Arranges {@code commitIndex < snapshot index < acknowledged index} on a follower. Normal traffic almost never does, because the
+ * request that carries the tail also carries the commit index. So the follower is restarted, which resets its commit index, and the
+ * first message it receives is the leader's snapshot, which Raft lets a leader send at any time.
+ */
+final class SnapshotsInsideTail {
+
+    private static final long DOWN_NANOS = 1_000_000;
+    private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    private final World world;
+    private final SimulatedNetwork network;
+    private final Nemesis nemesis;
+    private final Draws draws;
+    private long nextNanos;
+
+    SnapshotsInsideTail(World world, SimulatedNetwork network, Nemesis nemesis, Draws draws) {
+        this.world = world;
+        this.network = network;
+        this.nemesis = nemesis;
+        this.draws = draws;
+    }
+
+    void onAcknowledged(SimulatedServer follower, SimulatedServer leader, AppendEntriesAccepted reply) {
+        LogPosition snapshot = leader.newestSnapshot();
+        if (world.nowNanos() >= nextNanos
+                && follower.newestSnapshot().index() < snapshot.index()
+                && snapshot.index() < reply.matchIndex()) {
+            nextNanos = world.nowNanos() + INTERVAL_NANOS;
+            world.in(0, () -> {
+                if (leader.leads() && leader.term() == reply.term()) {
+                    leader.snapshotFor(follower.id(), snapshot)
+                            .ifPresent(message -> restartAndDeliver(follower, message));
+                }
+            });
+        }
+    }
+
+    private void restartAndDeliver(SimulatedServer follower, InstallSnapshot message) {
+        nemesis.crash(follower, DOWN_NANOS, draws);
+        world.in(DOWN_NANOS + 1, () -> network.redeliver(message));
+    }
+}

@@ -1,0 +1,105 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.SnapshotSink;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.world.ForwardingStorage;
+import java.nio.ByteBuffer;
+
+/** A storage wrapper that reports the state found on opening, and every later write. */
+final class WatchedStorage extends ForwardingStorage {
+
+    private final FileStorage storage;
+    private final SimulatedServer server;
+    private final ServerWatcher watcher;
+    private final Coverage coverage;
+
+    WatchedStorage(FileStorage storage, SimulatedServer server, ServerWatcher watcher, Coverage coverage) {
+        super(storage);
+        this.storage = storage;
+        this.server = server;
+        this.watcher = watcher;
+        this.coverage = coverage;
+    }
+
+    @Override
+    public StoredState open(NodeIdentity identity, Membership initialMembership) {
+        StoredState found = storage.open(identity, initialMembership);
+        watcher.onStart(server, found, entriesOf(found));
+        storage.recovery().ifPresent(recovery -> watcher.onRecovered(server, recovery));
+        return found;
+    }
+
+    @Override
+    public void writeHardState(HardState hardState) {
+        storage.writeHardState(hardState);
+        watcher.onWritten(server, hardState);
+    }
+
+    @Override
+    public void append(EntryRun run) {
+        storage.append(run);
+        watcher.onWritten(server, run);
+    }
+
+    @Override
+    public void sync() {
+        server.whileDiskSyncs();
+        storage.sync();
+        server.diskFaults().onSynced();
+    }
+
+    @Override
+    public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
+        if (server.diskFaults().hasFailedReception()) {
+            throw new Violation("L3", server + " receives a snapshot again after a failed sync, which cannot succeed");
+        }
+        return new Receiving(storage.receiveSnapshot(announced), coverage);
+    }
+
+    @Override
+    public void installSnapshot(SnapshotInfo snapshot) {
+        storage.installSnapshot(snapshot);
+        watcher.onWritten(server, snapshot);
+    }
+
+    @Override
+    public void compact(long index) {
+        storage.compact(index);
+        watcher.onCompacted(server, index);
+    }
+
+    /** Counts the writes after which the storage skips content that it already has. */
+    private record Receiving(SnapshotSink sink, Coverage coverage) implements SnapshotSink {
+
+        @Override
+        public long position() {
+            return sink.position();
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) {
+            long end = sink.position() + bytes.remaining();
+            sink.write(bytes);
+            coverage.count(Counter.FILES_SKIPPED, sink.position() > end ? 1 : 0);
+        }
+
+        @Override
+        public SnapshotInfo commit() {
+            return sink.commit();
+        }
+
+        @Override
+        public void close() {
+            sink.close();
+        }
+    }
+}

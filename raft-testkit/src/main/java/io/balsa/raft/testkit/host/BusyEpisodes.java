@@ -1,0 +1,184 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.world.SimulatedDatabase;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Episodes with client traffic. */
+final class BusyEpisodes {
+
+    private final HostCluster cluster;
+    private final Draws draws;
+
+    BusyEpisodes(HostCluster cluster) {
+        this.cluster = cluster;
+        draws = cluster.draws;
+    }
+
+    /** A state machine hangs while its clients keep proposing. The host's other groups must still be served (G3). */
+    void blockGroup() {
+        SimulatedGroup group = cluster.pick(cluster.groups);
+        SimulatedReplica victim = group.awaitLeader(group.hosts);
+        CompletableFuture<Void> block = victim.inApply.blockDuring(() -> {
+            cluster.coverage.count(HostCounter.APPLY_STALLS);
+            for (int i = 0; i < 60; i++) {
+                var unused = group.write(victim, 64);
+            }
+            for (SimulatedGroup other : cluster.groups) {
+                if (!other.equals(group)) {
+                    requirePrompt(other, other.write(other.awaitLeader(other.hosts)));
+                    victim.host.replica(other).ifPresent(replica -> requirePrompt(other, other.read(replica)));
+                }
+            }
+        });
+        group.startWrite(victim);
+        cluster.finish("a command to be applied", block);
+    }
+
+    private void requirePrompt(SimulatedGroup group, CompletableFuture<?> request) {
+        cluster.await(
+                "G3",
+                "a request to " + group + " to succeed",
+                TIMEOUT,
+                () -> request.isDone() && !request.isCompletedExceptionally());
+    }
+
+    /** One group writes many segments. The others are served (G3), and their old entries must not pin the log (G5). */
+    void overloadGroup() {
+        SimulatedGroup hot = cluster.pick(cluster.groups);
+        SimulatedReplica leader = hot.awaitLeader(hot.hosts);
+        int rounds = 12;
+        for (int i = 0; i < 4 * rounds; i++) {
+            cluster.world.in(i / 4 * TIMEOUT / rounds, () -> {
+                var unused = hot.write(leader, 900);
+            });
+        }
+        for (SimulatedGroup other : cluster.groups) {
+            if (!other.equals(hot)) {
+                requirePrompt(other, other.write(other.awaitLeader(other.hosts)));
+            }
+        }
+        cluster.pass(TIMEOUT);
+    }
+
+    /** A burst wakes all groups, and their messages wait longer than an election timeout. No leader may be deposed (L4). */
+    void overloadHosts() {
+        List<SimulatedReplica> leaders = cluster.groups.stream()
+                .map(group -> group.awaitLeader(group.hosts))
+                .toList();
+        List<Long> terms =
+                leaders.stream().map(leader -> leader.node.status().term()).toList();
+        List<SimulatedHost> victims = cluster.hosts.stream()
+                .filter(host -> host.canBeOverloaded() && draws.chance(0.7))
+                .toList();
+        for (int burst = 1 + draws.nextInt(3); burst > 0; burst--) {
+            requestEverywhere();
+            cluster.pass(draws.logUniform(TIMEOUT / 1000, TIMEOUT / 2));
+            long nanos = draws.between(TIMEOUT, 3 * TIMEOUT);
+            victims.forEach(host -> host.delayConsensus(draws.between(nanos / 2, nanos)));
+            requestEverywhere();
+            cluster.pass(nanos);
+        }
+        cluster.settle();
+        for (int i = 0; i < leaders.size(); i++) {
+            RaftStatus status = leaders.get(i).node.status();
+            if (!status.isLeader() || status.term() != terms.get(i)) {
+                throw new Violation("L4", "a backlog on " + victims + " deposed " + leaders.get(i));
+            }
+        }
+        victims.forEach(host -> cluster.coverage.count(HostCounter.BACKLOGS));
+    }
+
+    private void requestEverywhere() {
+        cluster.groups.forEach(group -> group.replicasOn(group.hosts).forEach(group::startWrite));
+    }
+
+    /** A full disk may delay the host's replicas, but must not stop them. */
+    void fillDisk() {
+        cluster.pick(cluster.hosts).fillDisk();
+        writeToAll(30);
+    }
+
+    /** The peers restore the corrupt entries. A group without peers would keep the store from opening. */
+    void corruptLog() {
+        writeToAll(8);
+        cluster.settle();
+        SimulatedHost host = cluster.pick(cluster.hosts);
+        host.close();
+        if (cluster.groups.stream().allMatch(group -> group.survives(host))) {
+            host.files().flipLogBit();
+        }
+    }
+
+    private void writeToAll(int commands) {
+        for (int i = 0; i < commands; i++) {
+            SimulatedGroup group = cluster.pick(cluster.groups);
+            group.leaderOn(group.hosts).ifPresent(leader -> {
+                var unused = group.write(leader, 700);
+            });
+            cluster.pass(TIMEOUT / 50);
+        }
+    }
+
+    /** Requests and faults at random, with gaps in which groups begin to quiesce. */
+    void injectFaults() {
+        cluster.links.degrade(draws.nextInt(3) * 0.08, draws.nextInt(2) * 0.05, draws.nextInt(2) * 0.1);
+        double faultRate = draws.logUniform(5, 40) / 100.0;
+        for (int step = 0; step < 60; step++) {
+            SimulatedGroup group = cluster.pick(cluster.groups);
+            SimulatedHost host = group.leaderOn(group.hosts)
+                    .filter(leader -> draws.chance(0.7))
+                    .map(leader -> leader.host)
+                    .orElseGet(() -> cluster.pick(group.hosts));
+            if (!host.isUp()) {
+                host.start();
+            } else if (draws.chance(faultRate)) {
+                injectFault(host, group);
+            } else {
+                for (int burst = 1 + draws.nextInt(4); burst > 0; burst--) {
+                    host.replica(group).ifPresent(draws.chance(0.7) ? group::startWrite : group::startRead);
+                }
+            }
+            cluster.pass(draws.logUniform(TIMEOUT / 2000, TIMEOUT));
+        }
+    }
+
+    private void injectFault(SimulatedHost host, SimulatedGroup group) {
+        switch (draws.nextInt(17)) {
+            case 0 -> host.crash();
+            case 1, 2 -> host.faults.cutPowerAfter((int) draws.logUniform(1, 60));
+            case 3 -> host.faults.failSync();
+            case 4 -> host.pause(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
+            case 5 -> cluster.links.cut(host, cluster.pick(cluster.hosts));
+            case 6 -> cluster.hosts.forEach(peer -> cluster.links.cut(host, peer));
+            case 7 -> cluster.links.reconnect();
+            case 8 -> host.replica(group).ifPresent(SimulatedReplica::fail);
+            case 9 -> cluster.network.reportGone(cluster.pick(cluster.hosts).number, host.member.id());
+            case 10 -> {
+                var unused = host.runtime().balanceLeaders();
+            }
+            case 11 -> host.delayConsensus(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
+            case 12 -> cluster.links.limit(host, draws.logUniform(4 << 10, 64 << 10));
+            case 13 -> host.faults.cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
+            case 14 -> host.replica(group).ifPresent(SimulatedReplica::replaceListener);
+            case 15 -> host.replica(group).ifPresent(BusyEpisodes::raiseLevel);
+            default -> {
+                host.replica(group).ifPresent(group::startWrite);
+                CompletableFuture<?> restart = host.runtime().restart(group.id);
+                cluster.await("G3", "a restart of " + group, PATIENCE, () -> restart.isDone() || !host.isUp());
+            }
+        }
+    }
+
+    private static void raiseLevel(SimulatedReplica replica) {
+        var unused = replica.node.features().activate(new Levels(Levels.LATEST_LIBRARY, replica.level() + 1));
+    }
+}

@@ -1,0 +1,82 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+
+/** A replica's leadership listener, which checks the contract of {@link LeadershipListener} (E1). */
+final class CheckedListener implements LeadershipListener {
+
+    private static final long NONE = 0;
+
+    private final SimulatedReplica replica;
+    private final HostCluster cluster;
+    private final int process;
+    private long heldTerm = NONE;
+    private long lastGainedTerm = NONE;
+    private boolean removed;
+
+    CheckedListener(SimulatedReplica replica) {
+        this.replica = replica;
+        cluster = replica.host.cluster;
+        process = replica.host.crashes();
+    }
+
+    @Override
+    public void leadershipGained(long term) {
+        cluster.world.log(replica, () -> "reports that it gained term " + term);
+        cluster.coverage.count(HostCounter.LEADERSHIPS_GAINED);
+        require(!removed, "gains term " + term + " after its removal");
+        require(heldTerm == NONE, "gains term " + term + " before it has lost term " + heldTerm);
+        require(term > lastGainedTerm, "gains term " + term + " after term " + lastGainedTerm);
+        require(term == leadingTerm(), "gains term " + term + ", which its replica does not lead");
+        heldTerm = term;
+        lastGainedTerm = term;
+    }
+
+    @Override
+    public void leadershipLost(long term) {
+        cluster.world.log(replica, () -> "reports that it lost term " + term);
+        cluster.coverage.count(replica.isRunning() ? HostCounter.LEADERSHIPS_LOST : HostCounter.LOSSES_AFTER_STOP);
+        require(term == heldTerm && term != NONE, "loses term " + term + ", but had gained term " + heldTerm);
+        heldTerm = NONE;
+    }
+
+    /** The replica has applied a command of this term. A gain promised that none of an earlier term would follow. */
+    void onApplied(long term) {
+        require(
+                term >= lastGainedTerm,
+                "gained term " + lastGainedTerm + " before its replica had applied a command of term " + term);
+    }
+
+    void onRemoved() {
+        removed = true;
+    }
+
+    /** Whether its last call matches the replica's role. A crash ends all calls. */
+    boolean isCurrent() {
+        return hasCrashed() || heldTerm == (removed || !replica.isRunning() ? NONE : leadingTerm());
+    }
+
+    /** Whether it can receive no further call. */
+    boolean isOver() {
+        return hasCrashed() || (heldTerm == NONE && (removed || !replica.isRunning()));
+    }
+
+    private boolean hasCrashed() {
+        return replica.host.crashes() != process;
+    }
+
+    private long leadingTerm() {
+        RaftStatus status = replica.node.status();
+        return status.isLeader() ? status.term() : NONE;
+    }
+
+    /** The node ignores what a listener throws. */
+    private void require(boolean holds, String fault) {
+        if (!holds) {
+            cluster.fail(replica, new Violation("E1", "a leadership listener " + fault));
+        }
+    }
+}

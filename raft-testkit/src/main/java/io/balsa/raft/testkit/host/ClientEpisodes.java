@@ -1,0 +1,115 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostClients.LONG_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+
+import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.host.HostClients.Demand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Episodes whose faults hit the session clients. */
+final class ClientEpisodes {
+
+    private final HostCluster cluster;
+    private final HostClients clients;
+    private final Draws draws;
+
+    private ClientEpisodes(HostCluster cluster) {
+        this.cluster = cluster;
+        clients = cluster.clients;
+        draws = cluster.draws;
+    }
+
+    static List<Episode> all(HostCluster cluster) {
+        ClientEpisodes episodes = new ClientEpisodes(cluster);
+        return List.of(
+                new Episode("dead clients", episodes::killClients),
+                new Episode("silent host", episodes::silenceHost),
+                new Episode("restore", () -> new RestoreEpisode(cluster).run()));
+    }
+
+    /** Jobs die with unacknowledged results, until they have exceeded a session quota. Living clients must still be served (L2). */
+    private void killClients() {
+        SimulatedGroup group = cluster.pick(cluster.groups);
+        SessionLimits limits = SimulatedGroup.SESSION_LIMITS;
+        CheckedClient survivor = clients.connect(LONG_TIMEOUT);
+        clients.insist("L2", "without faults", List.of(Demand.write(survivor, group)));
+        cluster.clientLinks.degrade(draws.chance(0.3) ? 0.08 : 0);
+        int burst = draws.chance(0.7) ? limits.maxUnacknowledged() : 1;
+        int jobs = Math.min(limits.maxSessions(), limits.maxUnacknowledgedInAll() / burst) + 2;
+        int served = 0;
+        for (int job = 0; job < jobs; job++) {
+            var unused = survivor.write(group); // a retry of it may find its session evicted
+            served += runJob(group, burst);
+            if (draws.chance(0.1)) {
+                SimulatedHost host = cluster.pick(group.hosts);
+                host.crash();
+                host.start();
+            }
+        }
+        if (burst == 1 ? served >= limits.maxSessions() : served >= limits.maxUnacknowledgedInAll()) {
+            cluster.coverage.count(burst == 1 ? HostCounter.SESSION_QUOTAS : HostCounter.RESULT_QUOTAS);
+        }
+        clients.requireService("L2", "after " + jobs + " clients died", List.of(group));
+        clients.insist("L2", "after " + jobs + " clients died", List.of(Demand.write(survivor, group)));
+        survivor.kill();
+    }
+
+    /** Returns how many of the job's commands succeeded before it died. */
+    private int runJob(SimulatedGroup group, int commands) {
+        CheckedClient job = clients.connect(3 * TIMEOUT);
+        List<CompletableFuture<?>> results = new ArrayList<>();
+        for (int i = 0; i < commands; i++) {
+            results.add(job.write(group));
+        }
+        if (draws.chance(0.1)) {
+            cluster.pass(draws.logUniform(TIMEOUT / 100, TIMEOUT / 5));
+        } else {
+            cluster.await("L2", "the requests of " + job + " to end", PATIENCE, job::isIdle);
+        }
+        job.kill();
+        return (int) results.stream()
+                .filter(result -> result.isDone() && !result.isCompletedExceptionally())
+                .count();
+    }
+
+    /** The leader's machine stops replying. Clients must find the new leader, however soon they give up on a request (L2). */
+    private void silenceHost() {
+        SimulatedGroup group = cluster.groups.get(0); // it survives the loss of any host
+        long timeoutNanos = draws.logUniform(TIMEOUT / 2, 2 * TIMEOUT);
+        CheckedClient writer = clients.connect(timeoutNanos);
+        CheckedClient reader = clients.connect(timeoutNanos);
+        CheckedClient canceller = clients.connect(LONG_TIMEOUT);
+        List<Demand> demands = new ArrayList<>(List.of(
+                Demand.write(writer, group),
+                Demand.read(reader, group),
+                new Demand(canceller, group, () -> cancelAfter(timeoutNanos, canceller.write(group)))));
+        clients.insist("L2", "without faults", demands);
+
+        SimulatedHost victim = group.awaitLeader(group.hosts).host;
+        cluster.world.log(victim, () -> "is silent");
+        cluster.clientLinks.cut(victim);
+        if (draws.nextBoolean()) {
+            victim.crash();
+        }
+        for (SimulatedHost peer : cluster.hosts) {
+            cluster.links.cut(victim, peer);
+            cluster.links.cut(peer, victim);
+        }
+        group.awaitLeader(group.without(victim));
+        demands.add(Demand.write(clients.connect(timeoutNanos), group));
+        clients.insist("L2", "with " + victim + " silent and deadlines of " + timeoutNanos / 1e9 + " s", demands);
+        demands.forEach(demand -> demand.client().kill());
+        cluster.coverage.count(HostCounter.SILENT_HOSTS);
+    }
+
+    private CompletableFuture<?> cancelAfter(long nanos, CompletableFuture<?> result) {
+        cluster.world.in(nanos, () -> result.cancel(false));
+        return result;
+    }
+}

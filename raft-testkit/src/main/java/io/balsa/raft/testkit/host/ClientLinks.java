@@ -1,0 +1,61 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.testkit.Draws;
+import java.util.BitSet;
+
+/** Decides what happens to the requests and replies between clients and simulated hosts. */
+final class ClientLinks {
+
+    private static final long LATENCY_NANOS = 3_000_000;
+
+    private final HostCluster cluster;
+    private final Draws draws;
+    private final BitSet cut = new BitSet();
+    private double faultRate;
+    private long lastLateNanos;
+
+    ClientLinks(HostCluster cluster) {
+        this.cluster = cluster;
+        draws = Draws.stream(cluster.plan.seed(), "client links");
+    }
+
+    /** Drops everything between the clients and this host, without resetting a connection. */
+    void cut(SimulatedHost host) {
+        cut.set(host.number);
+    }
+
+    /** Sets the probability of each {@link #fails fault}. */
+    void degrade(double rate) {
+        faultRate = rate;
+    }
+
+    /** Ends all faults, and returns the time until the last late request has arrived. */
+    long heal() {
+        cut.clear();
+        faultRate = 0;
+        return Math.max(0, lastLateNanos - cluster.world.nowNanos());
+    }
+
+    /** Whether the host neither replies nor refuses. Most crashes take the machine down too. */
+    boolean isSilent(SimulatedHost host) {
+        return cut.get(host.number)
+                || (!host.isUp()
+                        && Draws.of(cluster.plan.seed(), 0, host.number, host.crashes())
+                                .chance(0.7));
+    }
+
+    /** Draws whether a fault hits now, such as a lost reply or a reset connection. */
+    boolean fails() {
+        return draws.chance(faultRate);
+    }
+
+    /** Draws how long a request travels. A late one arrives after its sender has retried. */
+    long delayNanos() {
+        if (!fails()) {
+            return draws.between(20_000, LATENCY_NANOS);
+        }
+        long nanos = draws.logUniform(LATENCY_NANOS, 4 * HostCluster.TIMEOUT);
+        lastLateNanos = Math.max(lastLateNanos, cluster.world.nowNanos() + nanos);
+        return nanos;
+    }
+}

@@ -1,0 +1,123 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.testkit.oracle.Violation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Compares the results that a group's clients receive with what its replicas apply. Each command increments a counter
+ * and returns it, so a history is linearizable if no command counts twice and no operation misses one that completed
+ * before it began.
+ */
+final class CounterHistory {
+
+    /** The id of commands that all look alike, so that a session cannot tell one client's from another's by its bytes. */
+    static final long ANONYMOUS = 0;
+
+    /** What had happened when an operation began: the highest count that a client had seen, and the number of restores. */
+    record Start(long count, int restores) {}
+
+    private final Map<Long, Long> countByCommand = new HashMap<>();
+    private final Set<Long> refused = new HashSet<>();
+    private final Set<Long> anonymousCounts = new HashSet<>();
+    private final Set<Long> claimedCounts = new HashSet<>();
+    private final List<Long> restoredCounts = new ArrayList<>();
+    private long commands;
+    private long anonymousCommands; // that were sent and not refused
+    private long observed;
+
+    Start now() {
+        return new Start(observed, restoredCounts.size());
+    }
+
+    long newCommand() {
+        return ++commands;
+    }
+
+    long newAnonymousCommand() {
+        anonymousCommands++;
+        return ANONYMOUS;
+    }
+
+    /** Called by every replica that applies the command. */
+    void onApplied(long command, long count) {
+        if (command == ANONYMOUS) {
+            anonymousCounts.add(count);
+            requireAnonymousWereSent();
+            return;
+        }
+        Long earlier = countByCommand.putIfAbsent(command, count);
+        if (earlier != null && earlier != count) {
+            throw new Violation("R4", "command " + command + " is applied twice, as " + earlier + " and " + count);
+        }
+        if (refused.contains(command)) {
+            throw new Violation("R6", "command " + command + " is applied after it was reported as not applied");
+        }
+    }
+
+    void onAcknowledged(long command, long count, Start start) {
+        boolean isItsOwn = command == ANONYMOUS
+                ? anonymousCounts.contains(count) && claimedCounts.add(count)
+                : countByCommand.getOrDefault(command, -1L) == count;
+        if (!isItsOwn) {
+            throw new Violation(
+                    "R6",
+                    "command " + command + " is acknowledged with the result " + count + ", which is not its own");
+        }
+        observe("command " + command, count, surviving(start) + 1);
+    }
+
+    /** The client learned that the command was applied, but not its result. */
+    void onResultDropped(long command) {
+        if (command != ANONYMOUS && !countByCommand.containsKey(command)) {
+            throw new Violation("R6", "command " + command + " is reported as applied, but was not");
+        }
+    }
+
+    void onRefused(long command) {
+        if (command == ANONYMOUS) {
+            anonymousCommands--;
+            requireAnonymousWereSent();
+        } else if (refused.add(command) && countByCommand.containsKey(command)) {
+            throw new Violation("R6", "command " + command + " is reported as not applied, but was");
+        }
+    }
+
+    void onRead(long count, Start start) {
+        observe("a read", count, surviving(start));
+    }
+
+    /** The group continues from a backup with this count; 0 is a new bootstrap. Later commands are lost. */
+    void onRestored(long count) {
+        countByCommand.values().removeIf(later -> later > count);
+        anonymousCounts.removeIf(later -> later > count);
+        claimedCounts.removeIf(later -> later > count);
+        restoredCounts.add(count);
+        observed = count;
+    }
+
+    /** The part of the start's count that no restore has undone. */
+    long surviving(Start start) {
+        return restoredCounts.stream().skip(start.restores).reduce(start.count, Math::min);
+    }
+
+    private void observe(String operation, long count, long least) {
+        observed = Math.max(observed, count);
+        if (count < least) {
+            throw new Violation("R1", operation + " returned " + count + " instead of at least " + least);
+        }
+    }
+
+    private void requireAnonymousWereSent() {
+        if (anonymousCounts.size() > anonymousCommands) {
+            throw new Violation(
+                    "R4",
+                    anonymousCounts.size() + " anonymous commands are applied, but only " + anonymousCommands
+                            + " were sent and not refused");
+        }
+    }
+}

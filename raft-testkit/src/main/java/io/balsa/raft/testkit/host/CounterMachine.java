@@ -1,0 +1,80 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.workload.Framed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The state machine of a simulated group: it counts commands. A snapshot is {@link Framed}, and holds the count, the application
+ * level and the group's padding.
+ */
+final class CounterMachine implements StateMachine {
+
+    private static final int STATE_BYTES = 2 * Long.BYTES + Integer.BYTES;
+
+    private final SimulatedGroup group;
+    private final BlockingPoint inApply;
+    private long lastIndex;
+    private long count;
+    private int level = 1;
+
+    CounterMachine(SimulatedGroup group, BlockingPoint inApply) {
+        this.group = group;
+        this.inApply = inApply;
+    }
+
+    long count() {
+        return count;
+    }
+
+    int level() {
+        return level;
+    }
+
+    @Override
+    public byte[] apply(Command command) {
+        inApply.reach();
+        lastIndex = command.index();
+        group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count);
+        return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+    }
+
+    @Override
+    public void levelChanged(int from, int to) {
+        if (from != level || to <= from) {
+            throw new Violation("F2", "a state machine at level " + level + " changes from " + from + " to " + to);
+        }
+        level = to;
+    }
+
+    @Override
+    public Optional<SnapshotWriter> snapshot() {
+        byte[] state = ByteBuffer.allocate(STATE_BYTES)
+                .putLong(lastIndex)
+                .putLong(count)
+                .putInt(level)
+                .array();
+        return Optional.of(out -> {
+            out.write(state);
+            out.write(group.application.padding());
+        });
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        ByteBuffer state = ByteBuffer.wrap(in.readNBytes(STATE_BYTES));
+        if (!Arrays.equals(in.readAllBytes(), group.application.padding())) {
+            throw new Violation("S5", "a state machine is restored from bytes that no snapshot had");
+        }
+        lastIndex = state.getLong();
+        count = state.getLong();
+        level = state.getInt();
+    }
+}

@@ -1,0 +1,161 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftSession;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SessionChannel;
+import io.balsa.raft.SessionExpiredException;
+import io.balsa.raft.UnresolvedCommandException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An application that uses a {@link RaftSession} for each group over a channel of its own, without {@code raft-remote}. */
+final class EmbeddedClient implements HostClient {
+
+    private static final long RETRY_NANOS = TIMEOUT / 10;
+
+    private final HostCluster cluster;
+    private final long timeoutNanos;
+    private final Map<Integer, CompletableFuture<RaftSession>> sessions = new HashMap<>();
+    private final Map<Integer, Integer> targets = new HashMap<>(); // by group, a position among the hosts
+    private long deadlineNanos; // of the latest command
+    private boolean killed;
+
+    EmbeddedClient(HostCluster cluster, long timeoutNanos) {
+        this.cluster = cluster;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    @Override
+    public CompletableFuture<Applied> propose(int group, byte[] command) {
+        deadlineNanos = cluster.world.nowNanos() + timeoutNanos;
+        CompletableFuture<RaftSession> opening =
+                sessions.compute(group, (id, old) -> old == null || old.isCompletedExceptionally() ? open(id) : old);
+        CompletableFuture<Applied> result = new CompletableFuture<>();
+        var unused = opening.whenComplete((session, problem) -> {
+            if (problem != null) {
+                result.completeExceptionally(notSent("cannot open a session: " + problem));
+                return;
+            }
+            var ignored = session.propose(command).whenComplete((applied, failure) -> {
+                if (failure instanceof UnresolvedCommandException unresolved) {
+                    session.abandon(unresolved.sequence());
+                } else if (failure instanceof SessionExpiredException) {
+                    sessions.remove(group, opening);
+                }
+                complete(result, applied, failure);
+            });
+        });
+        return result;
+    }
+
+    private CompletableFuture<RaftSession> open(int group) {
+        SessionChannel channel =
+                request -> call(group, replica -> replica.node.sessions().propose(request));
+        return RaftSession.open(channel, 1 << 20, (same, attempts, failure) -> retry(same));
+    }
+
+    private Optional<CompletionStage<SessionChannel>> retry(SessionChannel channel) {
+        if (cluster.world.nowNanos() >= deadlineNanos) {
+            return Optional.empty();
+        }
+        CompletableFuture<SessionChannel> later = new CompletableFuture<>();
+        schedule(Math.min(RETRY_NANOS, timeoutNanos / 10), () -> later.complete(channel));
+        return Optional.of(later);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(int group, ReadPolicy policy, long minIndex) {
+        return call(
+                group,
+                replica -> replica.node.read(
+                        policy,
+                        minIndex,
+                        () -> ByteBuffer.allocate(Long.BYTES)
+                                .putLong(replica.count())
+                                .array()));
+    }
+
+    /** One attempt. After a failure, the next goes to the leader if that is known, or else to the next host. */
+    private CompletableFuture<byte[]> call(int group, Function<SimulatedReplica, CompletableFuture<byte[]>> request) {
+        int target = targets.getOrDefault(group, 0);
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        schedule(
+                Math.min(timeoutNanos, TIMEOUT),
+                () -> reply.completeExceptionally(new OutcomeUnknownException("the host did not reply")));
+        cluster.world.in(
+                cluster.clientLinks.delayNanos(), () -> serve(cluster.hosts.get(target), group, request, reply));
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        var unused = reply.whenComplete((answer, failure) -> {
+            if (failure instanceof NotLeaderException refusal
+                    && refusal.leader().isPresent()) {
+                targets.put(group, (int) refusal.leader().get().id().value() - 1);
+            } else if (failure != null && targets.getOrDefault(group, 0) == target) {
+                targets.put(group, (target + 1) % cluster.hosts.size());
+            }
+            complete(result, answer, failure);
+        });
+        return result;
+    }
+
+    private void serve(
+            SimulatedHost host,
+            int group,
+            Function<SimulatedReplica, CompletableFuture<byte[]>> request,
+            CompletableFuture<byte[]> reply) {
+        ClientLinks links = cluster.clientLinks;
+        if (links.isSilent(host)) {
+            return;
+        }
+        var unused = host.replica(cluster.groups.get(group - 1))
+                .map(request)
+                .orElseGet(() -> CompletableFuture.failedFuture(notSent(host + " runs no replica")))
+                .whenComplete((answer, failure) -> {
+                    if (!links.isSilent(host) && !links.fails()) {
+                        schedule(0, () -> complete(reply, answer, failure));
+                    }
+                });
+    }
+
+    private static ProposalRefusedException notSent(String problem) {
+        return new ProposalRefusedException(ProposalRefusedException.Reason.TIMED_OUT, problem);
+    }
+
+    /** Unlike a dependent stage, this does not wrap the failure. */
+    private static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(failure);
+        }
+    }
+
+    private void schedule(long delayNanos, Runnable task) {
+        cluster.world.in(delayNanos, () -> {
+            if (!killed) {
+                task.run();
+            }
+        });
+    }
+
+    @Override
+    public boolean bindsIndexesToHistory() {
+        return false;
+    }
+
+    @Override
+    public void kill() {
+        killed = true;
+    }
+}

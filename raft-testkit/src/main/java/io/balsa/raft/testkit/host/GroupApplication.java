@@ -1,0 +1,106 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.FullReplay;
+import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.plan.Trait;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The kind of state machine that one group runs on all its hosts, and the checks that outlive a replica's incarnation. */
+final class GroupApplication {
+
+    /** More application levels than a run can activate. */
+    static final SupportedLevels LEVELS = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 1000);
+
+    /** A host sends larger snapshots only in a transfer slot. */
+    static final int SMALL_SNAPSHOT_BYTES = 32 << 10;
+
+    private final HostCluster cluster;
+    private final SimulatedGroup group;
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    private final byte[] padding;
+    private final List<CheckedListener> listeners = new ArrayList<>();
+    private @Nullable FullReplay replay;
+    private @Nullable SafetyOracle replayedHistory;
+
+    GroupApplication(HostCluster cluster, SimulatedGroup group) {
+        this.cluster = cluster;
+        this.group = group;
+        Draws draws = Draws.stream(cluster.plan.seed(), "application of group " + group.id);
+        for (Trait trait : List.of(Trait.DURABLE, Trait.FILE_SNAPSHOTS, Trait.BATCH_APPLY)) {
+            if (draws.chance(trait == Trait.DURABLE ? 0.4 : 0.2)) {
+                traits.add(trait);
+            }
+        }
+        // At a throttled rate, a few large snapshots would outlast every deadline.
+        boolean large = cluster.plan.config().snapshots().bytesPerSecond() == 0 && draws.chance(0.2);
+        padding = new byte[large ? SMALL_SNAPSHOT_BYTES + 1000 : has(Trait.FILE_SNAPSHOTS) ? 3200 : 0];
+        for (int i = 0; i < padding.length; i++) {
+            padding[i] = (byte) draws.nextLong(); // random, so that compression does not shrink it
+        }
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** The bytes that end every snapshot. The caller must not modify them. */
+    byte[] padding() {
+        return padding;
+    }
+
+    // --- databases ---
+
+    /** Some replica has applied this entry, of any kind. */
+    void onApplied(EntryRun run, long index, byte[] result) {
+        if (index == 1 && has(Trait.DURABLE) && !group.oracle.equals(replayedHistory)) {
+            replay = new FullReplay(cluster.plan.config());
+            replay.limitSessions(SimulatedGroup.SESSION_LIMITS);
+            replayedHistory = group.oracle;
+        }
+        if (replay != null && group.oracle.equals(replayedHistory)) {
+            replay.onApplied(run, index, result);
+        }
+    }
+
+    /** Compares a database with a full replay (P2). A history that began with a backup has no log to replay. */
+    void checkDatabase(NodeId host, Map<Long, byte[]> records, long dataIndex) {
+        if (replay != null && group.oracle.equals(replayedHistory)) {
+            replay.check(host, records, dataIndex);
+            cluster.coverage.count(HostCounter.DATABASES_COMPARED);
+        }
+    }
+
+    // --- the end of an episode ---
+
+    void watch(CheckedListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Once faults have ended, every repair must end (G6), and every listener must learn its replica's role (E2). */
+    void awaitSettled() {
+        cluster.await(
+                "G6",
+                "the repair of a replica of " + group + " to end",
+                PATIENCE,
+                () -> group.replicasOn(group.hosts).stream().noneMatch(SimulatedReplica::isUnderRepair));
+        cluster.await(
+                "E2",
+                "the leadership listeners of " + group + " to match the roles",
+                PATIENCE,
+                () -> listeners.stream().allMatch(CheckedListener::isCurrent));
+        listeners.removeIf(CheckedListener::isOver);
+    }
+}

@@ -1,0 +1,158 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.world.FailureCauses;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The hosts, groups, clients and clock of one {@link HostRun}. */
+final class HostCluster {
+
+    /** The election timeout of every plan, in nanoseconds. */
+    static final long TIMEOUT = 1_000_000_000L;
+
+    /** Allows for repeated split votes. */
+    static final long PATIENCE = 20 * TIMEOUT;
+
+    final Plan plan;
+    final World world;
+    final Draws draws;
+    final HostLinks links;
+    final SimulatedNetwork network;
+    final ClientLinks clientLinks;
+    final HostClients clients;
+    final Coverage coverage = new Coverage();
+    final Answers answers = new Answers();
+    final List<SimulatedHost> hosts = new ArrayList<>();
+    final List<SimulatedGroup> groups = new ArrayList<>();
+    private @Nullable Violation violation;
+
+    HostCluster(Plan plan, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clientFactory) {
+        this.plan = plan;
+        draws = Draws.stream(plan.seed(), "hosts");
+        world = new World(Draws.stream(plan.seed(), "ties"), trace);
+        links = new HostLinks(world, Draws.stream(plan.seed(), "links"));
+        int size = pick(List.of(3, 3, 4, 4, 5));
+        network = new SimulatedNetwork(world, links, NetworkProfile.FAIR, size, new SimulatedNetwork.Watcher() {});
+        for (int number = 1; number <= size; number++) {
+            hosts.add(new SimulatedHost(this, number));
+        }
+        // From 1, because the network decodes group 0 as a standalone node's.
+        for (int id = 1, count = 2 + draws.nextInt(4); id <= count; id++) {
+            List<SimulatedHost> voters = new ArrayList<>(hosts);
+            for (int wanted = id == 1 ? 3 : pick(List.of(1, 3, 3, 3, size)); voters.size() > wanted; ) {
+                voters.remove(pick(voters));
+            }
+            groups.add(new SimulatedGroup(this, id, voters));
+        }
+        clientLinks = new ClientLinks(this);
+        clients = new HostClients(this, clientFactory.apply(this));
+    }
+
+    /** Starts the hosts on empty disks, and creates the groups. */
+    void bootstrap() {
+        hosts.forEach(SimulatedHost::start);
+        for (SimulatedHost host : hosts) {
+            for (SimulatedGroup group : groups) {
+                if (group.hosts.contains(host)) {
+                    finish("the creation of " + group, host.runtime().create(group.id, group.voters()));
+                }
+            }
+            pass(draws.chance(0.1) ? 4 * TIMEOUT : 0);
+        }
+    }
+
+    <T> T pick(List<T> choices) {
+        return choices.get(draws.nextInt(choices.size()));
+    }
+
+    /** Records a failure inside a host, which would otherwise treat it as its own. The current step then throws it. */
+    void fail(Object where, Throwable cause) {
+        if (violation == null) {
+            violation = FailureCauses.asViolation(where, cause);
+        }
+    }
+
+    void pass(long nanos) {
+        passUntil(nanos, () -> false);
+    }
+
+    /** Tests the condition after every event, and returns whether it came true in time. */
+    boolean passUntil(long nanos, BooleanSupplier condition) {
+        long end = world.in(nanos, () -> {}).timeNanos();
+        boolean isTrue = condition.getAsBoolean();
+        while (!isTrue && violation == null && world.isDueBy(end)) {
+            try {
+                world.step();
+            } catch (SimulatedDisk.PowerCut cut) {
+                world.log("power", () -> "is cut");
+            }
+            hosts.forEach(SimulatedHost::crashIfDiskFailed);
+            isTrue = condition.getAsBoolean();
+        }
+        if (violation != null) {
+            throw violation;
+        }
+        return isTrue;
+    }
+
+    void await(String invariant, String what, long nanos, BooleanSupplier condition) {
+        for (long end = world.nowNanos() + nanos; !condition.getAsBoolean(); pass(TIMEOUT / 50)) {
+            if (world.nowNanos() > end) {
+                throw new Violation(
+                        invariant,
+                        "waited " + nanos / 1e9 + " s for " + what + "; "
+                                + groups.stream().map(SimulatedGroup::describe).toList());
+            }
+        }
+    }
+
+    /** Waits for a request that must succeed. */
+    <T> T finish(String what, CompletableFuture<T> request) {
+        await("G3", what, PATIENCE, request::isDone);
+        return request.join();
+    }
+
+    /** Ends all faults, and returns the time until the last late frame or request has arrived. */
+    long endFaults() {
+        clients.endEpisode();
+        long lateNanos = Math.max(links.heal(), clientLinks.heal());
+        hosts.forEach(host -> host.faults.endFaults());
+        hosts.forEach(SimulatedHost::repair);
+        return lateNanos;
+    }
+
+    /** Ends all faults. Without any new request, each group must then converge and become quiescent (G2). */
+    void settle() {
+        pass(endFaults() + TIMEOUT / 2); // a returning host wakes its groups within a few beats
+        clients.awaitResults();
+        for (SimulatedHost host : hosts) {
+            await(
+                    "G5",
+                    "the log of " + host + " to shrink",
+                    PATIENCE,
+                    () -> host.logBytes() <= SimulatedHost.MAX_LOG_BYTES);
+        }
+        groups.forEach(group -> group.application.awaitSettled());
+        await("G2", "all groups to converge and quiesce", PATIENCE, this::isSettled);
+        groups.forEach(group -> group.oracle.fullCheck());
+    }
+
+    boolean isSettled() {
+        return groups.stream().allMatch(group -> group.isComplete() && group.isQuiescentOn(hosts));
+    }
+}

@@ -1,0 +1,127 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.storage.file.Disk;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.testkit.Draws;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+
+/** Measures and corrupts the files of a simulated host's store. */
+final class HostFiles {
+
+    private static final int SECTOR_BYTES = 512;
+
+    private final SimulatedHost host;
+    private final Disk disk;
+    private final Draws draws;
+
+    HostFiles(SimulatedHost host, Disk disk) {
+        this.host = host;
+        this.disk = disk;
+        draws = host.cluster.draws;
+    }
+
+    long logBytes() {
+        return segments().stream()
+                .mapToLong(name -> use(disk, name, DiskFile::size))
+                .sum();
+    }
+
+    /** Flips a bit of the log. Call it after a clean shutdown: otherwise a corrupt last batch looks like a torn one. */
+    void flipLogBit() {
+        expectLogLoss();
+        // Mostly early, because the end may be unused.
+        flip(disk, host.cluster.pick(segments()), size -> draws.logUniform(512, 511 + size) - 512);
+    }
+
+    /** Zeroes a written sector of the log, mostly the last. Call it after a clean shutdown. */
+    void loseLogSector() {
+        expectLogLoss();
+        List<String> written = segments().stream()
+                .filter(name -> use(disk, name, HostFiles::writtenBytes) > 0)
+                .toList();
+        if (written.isEmpty()) {
+            return;
+        }
+        boolean last = draws.chance(0.6);
+        String name = last ? written.get(written.size() - 1) : host.cluster.pick(written);
+        use(disk, name, file -> {
+            long end = writtenBytes(file);
+            int bytes = draws.nextBoolean() ? SECTOR_BYTES : 8 * SECTOR_BYTES;
+            long offset = (last ? end - 1 : draws.nextLong(end)) / bytes * bytes;
+            host.cluster.world.log(host, () -> "loses " + bytes + " bytes of " + name + " at " + offset);
+            file.writeAll(ByteBuffer.allocate((int) Math.min(bytes, file.size() - offset)), offset);
+            file.force();
+            return offset;
+        });
+    }
+
+    private static long writtenBytes(DiskFile file) throws IOException {
+        ByteBuffer content = file.readAll(ByteBuffer.allocate((int) file.size()), 0);
+        int end = content.capacity();
+        while (end > 0 && content.array()[end - 1] == 0) {
+            end--;
+        }
+        return end;
+    }
+
+    private void expectLogLoss() {
+        host.cluster.groups.stream()
+                .filter(group -> group.hosts.contains(host))
+                .forEach(group -> group.oracle.onCorrupted(host.member.id()));
+    }
+
+    /** Flips a bit of a group's newest snapshot, also while the host runs. */
+    void flipSnapshotBit(SimulatedGroup group) {
+        group.oracle.onCorrupted(host.member.id());
+        Disk directory = disk.directory("group-" + group.id);
+        List<String> snapshots = list(directory, ".snap");
+        flip(directory, snapshots.get(snapshots.size() - 1), draws::nextLong);
+    }
+
+    private void flip(Disk directory, String name, Offset chosen) {
+        use(directory, name, file -> {
+            long offset = chosen.within(file.size());
+            host.cluster.world.log(host, () -> "has a flipped bit in " + name + " at " + offset);
+            ByteBuffer one = file.readAll(ByteBuffer.allocate(1), offset);
+            file.writeAll(one.put(0, (byte) (one.get(0) ^ 1)), offset);
+            file.force();
+            return offset;
+        });
+    }
+
+    private List<String> segments() {
+        return list(disk, ".seg");
+    }
+
+    /** Oldest first. */
+    private static List<String> list(Disk directory, String suffix) {
+        try {
+            return directory.list().stream()
+                    .filter(name -> name.endsWith(suffix))
+                    .sorted(Comparator.naturalOrder())
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static long use(Disk directory, String name, Access access) {
+        try (DiskFile file = directory.open(name)) {
+            return access.to(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private interface Access {
+        long to(DiskFile file) throws IOException;
+    }
+
+    private interface Offset {
+        long within(long sizeBytes);
+    }
+}

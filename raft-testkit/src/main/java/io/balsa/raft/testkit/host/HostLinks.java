@@ -1,0 +1,106 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.plan.Fate;
+import io.balsa.raft.testkit.plan.Fates;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.World;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Decides what happens to the frames between simulated hosts. Bundles are opaque, so a fault hits all groups in one. */
+final class HostLinks implements Fates {
+
+    private static final long LONGEST_DELAY_NANOS = 3 * HostCluster.TIMEOUT;
+
+    /** Frames that this host sends until then are delayed by so much. */
+    private record Hold(int host, long untilNanos, long delayNanos) {
+        static final Hold NONE = new Hold(0, 0, 0);
+    }
+
+    private final World world;
+    private final Draws draws;
+    private final long latencyNanos;
+    private final BitSet cut = new BitSet();
+    private final Map<Integer, Long> bytesPerSecond = new TreeMap<>(); // by sending host
+    private Hold hold = Hold.NONE;
+    private double loss;
+    private double lateness;
+    private double repetition;
+    private long lastLateNanos;
+
+    HostLinks(World world, Draws draws) {
+        this.world = world;
+        this.draws = draws;
+        latencyNanos = draws.logUniform(200_000, 10_000_000);
+    }
+
+    /** Drops all frames in one direction. */
+    void cut(SimulatedHost from, SimulatedHost to) {
+        cut.set(SimulatedNetwork.link(from.number, to.number));
+    }
+
+    /** Sets the probabilities that a frame is lost, arrives seconds late, and arrives again seconds later. */
+    void degrade(double loss, double lateness, double repetition) {
+        this.loss = loss;
+        this.lateness = lateness;
+        this.repetition = repetition;
+    }
+
+    /** Limits the bandwidth of each of the host's outgoing streams. */
+    void limit(SimulatedHost from, long rate) {
+        world.log(from, () -> "sends at most " + rate + " B/s");
+        bytesPerSecond.put(from.number, rate);
+    }
+
+    /** Returns how long this frame occupies its stream; 0 if the bandwidth is unlimited. */
+    long transmit(SimulatedHost from, int bytes) {
+        Long rate = bytesPerSecond.get(from.number);
+        return rate == null ? 0 : arrivesIn(bytes * 1_000_000_000L / rate);
+    }
+
+    /** What the host sends during the next {@code sendingNanos} arrives in order, from {@code lateNanos} after that time. */
+    void hold(SimulatedHost from, long sendingNanos, long lateNanos) {
+        world.log(from, () -> "sends frames that take " + (sendingNanos + lateNanos) / 1e9 + " s");
+        hold = new Hold(from.number, world.nowNanos() + sendingNanos, sendingNanos + lateNanos);
+    }
+
+    void reconnect() {
+        cut.clear();
+    }
+
+    /** Ends all faults, and returns the time until the last late frame has arrived. */
+    long heal() {
+        reconnect();
+        degrade(0, 0, 0);
+        bytesPerSecond.clear();
+        hold = Hold.NONE;
+        return Math.max(0, lastLateNanos - world.nowNanos());
+    }
+
+    @Override
+    public Fate fate(int link, int kind, long number) {
+        if (cut.get(link) || draws.chance(loss)) {
+            return Fate.LOST;
+        }
+        if (world.nowNanos() < hold.untilNanos && link / SimulatedNetwork.link(1, 0) == hold.host) {
+            return Fate.arrives(arrivesIn(hold.delayNanos));
+        }
+        return new Fate(
+                false,
+                draws.chance(lateness) ? late() : draws.between(20_000, latencyNanos),
+                draws.chance(repetition) ? late() : -1);
+    }
+
+    /** Draws the delay of something that arrives late. */
+    long late() {
+        return arrivesIn(draws.logUniform(NetworkProfile.LATE_NANOS + 1, LONGEST_DELAY_NANOS));
+    }
+
+    private long arrivesIn(long nanos) {
+        lastLateNanos = Math.max(lastLateNanos, world.nowNanos() + nanos);
+        return nanos;
+    }
+}

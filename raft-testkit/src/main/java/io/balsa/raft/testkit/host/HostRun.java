@@ -1,0 +1,99 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.world.FailureCauses;
+import io.balsa.raft.testkit.world.RunResult;
+import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups quiescent. Of the
+ * seed's {@link Plan} it uses the node settings and the clock drift.
+ */
+public final class HostRun {
+
+    private static final int EPISODES = 7;
+
+    private final HostCluster cluster;
+    private int episodes;
+    private String current = "bootstrap";
+
+    /** The run of this seed with embedded clients, optionally with a trace. */
+    public HostRun(long seed, Optional<Trace> trace) {
+        this(seed, trace, cluster -> timeoutNanos -> new EmbeddedClient(cluster, timeoutNanos));
+    }
+
+    HostRun(long seed, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clients) {
+        cluster = new HostCluster(Plan.basic(seed), trace, clients);
+    }
+
+    /** Runs a seed without a trace. */
+    public static RunResult run(long seed) {
+        return new HostRun(seed, Optional.empty()).run();
+    }
+
+    /** Runs until the end or the first violation. */
+    public RunResult run() {
+        cluster.coverage.count(HostCounter.RUNS);
+        Optional<Violation> violation = Optional.empty();
+        try {
+            cluster.bootstrap();
+            cluster.settle();
+            runEpisodes();
+        } catch (RuntimeException | AssertionError e) {
+            violation = Optional.of(FailureCauses.asViolation(current, e));
+        }
+        World world = cluster.world;
+        return new RunResult(
+                cluster.plan,
+                world.hash(),
+                world.happened(),
+                world.nowNanos(),
+                cluster.groups.stream()
+                        .mapToLong(group -> group.oracle.committed())
+                        .sum(),
+                episodes,
+                cluster.hosts.stream().mapToInt(SimulatedHost::crashes).sum(),
+                cluster.answers,
+                cluster.coverage,
+                violation);
+    }
+
+    private void runEpisodes() {
+        List<Episode> choices = new ArrayList<>(ServerEpisodes.all(cluster));
+        choices.addAll(ClientEpisodes.all(cluster));
+        for (; episodes < EPISODES; episodes++) {
+            Episode episode = cluster.pick(choices);
+            begin(episode.name());
+            cluster.clients.beginEpisode();
+            episode.action().run();
+            recover(episodes == EPISODES - 1 ? 1 : 0.2);
+        }
+        begin("final restart");
+        cluster.hosts.forEach(SimulatedHost::crash);
+        recover(0.2);
+        cluster.groups.forEach(group -> group.insist(group.hosts, group::read));
+    }
+
+    private void begin(String episode) {
+        current = episode;
+        cluster.world.log("episode", () -> episode);
+    }
+
+    /** Ends an episode. With this probability it tries a closing rule: only one, because trying it changes the state. */
+    private void recover(double probability) {
+        if (cluster.draws.chance(probability)) {
+            MinorityCheck check = new MinorityCheck(cluster);
+            if (cluster.draws.nextBoolean() || !check.checkOnceHealthy()) {
+                check.checkSettled();
+            }
+        }
+        cluster.settle();
+    }
+}

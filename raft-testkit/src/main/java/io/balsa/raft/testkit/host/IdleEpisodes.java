@@ -1,0 +1,199 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Faults that hit quiescent groups, which must recover without client traffic (G1). */
+final class IdleEpisodes {
+
+    private final HostCluster cluster;
+    private final Draws draws;
+    private final RaftConfig config;
+
+    IdleEpisodes(HostCluster cluster) {
+        this.cluster = cluster;
+        draws = cluster.draws;
+        config = cluster.plan.config();
+    }
+
+    /** Quiescent groups send nothing (G2), and waking one after its timeouts would have expired costs no election (L4). */
+    void stayIdle() {
+        // A compaction that failed earlier is retried within ten timeouts, and wakes its group.
+        if (!isSilentFor(draws.chance(0.2) ? 12 * TIMEOUT : 3 * TIMEOUT)) {
+            cluster.pass(12 * TIMEOUT);
+            if (!isSilentFor(12 * TIMEOUT)) {
+                throw new Violation("G2", "idle groups keep sending messages");
+            }
+        }
+        for (SimulatedGroup group : cluster.groups) {
+            RaftNode leader = group.awaitLeader(group.hosts).node;
+            long term = leader.status().term();
+            CompletableFuture<?> read = group.read(cluster.pick(group.replicasOn(group.hosts)));
+            cluster.pass(TIMEOUT / 5);
+            if (!read.isDone()
+                    || read.isCompletedExceptionally()
+                    || !leader.status().isLeader()
+                    || leader.status().term() != term) {
+                throw new Violation("L4", "a read failed or deposed the leader of the idle " + group.describe());
+            }
+            cluster.coverage.count(HostCounter.CALM_WAKE_UPS);
+        }
+    }
+
+    private boolean isSilentFor(long nanos) {
+        long before = sentMessages();
+        cluster.pass(nanos);
+        return sentMessages() == before;
+    }
+
+    private long sentMessages() {
+        return cluster.groups.stream()
+                .flatMap(group -> group.replicasOn(group.hosts).stream())
+                .mapToLong(SimulatedReplica::sentMessages)
+                .sum();
+    }
+
+    void crashHost() {
+        SimulatedHost victim = pickLeadingHost();
+        List<SimulatedGroup> led = ledBy(victim);
+        if (draws.chance(0.2)) {
+            victim.close();
+        } else {
+            victim.crash();
+        }
+        if (draws.chance(0.7)) { // otherwise it is back before its beats are missed
+            awaitFailover(victim, led);
+            awaitQuiescenceWithout(victim);
+        }
+    }
+
+    void pauseHost() {
+        SimulatedHost victim = pickLeadingHost();
+        List<SimulatedGroup> led = ledBy(victim);
+        victim.pause(draws.logUniform(TIMEOUT / 2, 6 * TIMEOUT));
+        if (draws.nextBoolean()) {
+            cluster.network.reportGone(
+                    victim.number, cluster.pick(cluster.hosts).member.id());
+        }
+        for (SimulatedGroup group : led) {
+            List<SimulatedHost> others = group.without(victim);
+            cluster.await(
+                    "G1",
+                    "a leader of " + group,
+                    PATIENCE,
+                    () -> !victim.isPaused() || group.leaderOn(others).isPresent());
+            group.leaderOn(others).ifPresent(group::startWrite);
+            cluster.pass(TIMEOUT / 10);
+            victim.replica(group).ifPresent(group::startRead);
+        }
+    }
+
+    void partitionHost() {
+        SimulatedHost victim = pickLeadingHost();
+        List<SimulatedGroup> led = ledBy(victim);
+        // Raft itself needs both options to tolerate a node that sends but cannot receive.
+        boolean sends = config.preVote() && config.checkQuorum() && draws.nextBoolean();
+        boolean receives = !sends && draws.nextBoolean();
+        cluster.world.log(victim, () -> "is partitioned; sends: " + sends + ", receives: " + receives);
+        for (SimulatedHost peer : cluster.hosts) {
+            if (!sends) {
+                cluster.links.cut(victim, peer);
+            }
+            if (!receives) {
+                cluster.links.cut(peer, victim);
+            }
+        }
+        awaitFailover(victim, led);
+        awaitQuiescenceWithout(victim);
+        if (config.checkQuorum()) {
+            cluster.await(
+                    "G1",
+                    victim + " to step down",
+                    3 * TIMEOUT,
+                    () -> ledBy(victim).isEmpty());
+        }
+    }
+
+    /** The host keeps beating, and the first beats that list the replica may be lost. */
+    void failReplica() {
+        SimulatedGroup group = cluster.pick(cluster.groups);
+        SimulatedReplica victim =
+                draws.chance(0.7) ? group.awaitLeader(group.hosts) : cluster.pick(group.replicasOn(group.hosts));
+        List<SimulatedGroup> led = ledBy(victim.host).contains(group) ? List.of(group) : List.of();
+        cluster.hosts.forEach(peer -> cluster.links.cut(victim.host, peer));
+        victim.fail();
+        cluster.pass(draws.between(0, TIMEOUT / 2));
+        cluster.links.reconnect();
+        awaitFailover(victim.host, led);
+        if (group.survives(victim.host)) {
+            cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+        }
+    }
+
+    /** One group's write hangs. The peers must stop waiting for this host in all groups. */
+    void stallDisk() {
+        SimulatedGroup group = cluster.groups.get(0);
+        SimulatedReplica victim = cluster.pick(group.replicasOn(group.hosts));
+        CompletableFuture<Void> stall = victim.inSync.blockDuring(() -> {
+            cluster.coverage.count(HostCounter.DISK_STALLS);
+            cluster.world.log(victim.host, () -> "has a stalled disk");
+            cluster.pass(config.maxSyncDelay().toNanos() + 2 * TIMEOUT);
+            cluster.groups.forEach(other -> victim.host.replica(other).ifPresent(other::startWrite));
+            writeWithout(victim.host);
+            if (group.replicasOn(group.hosts).stream().anyMatch(peer -> peer.considersLive(victim.host))) {
+                throw new Violation("G2", victim.host + " counts as live although its log is stalled");
+            }
+        });
+        group.leaderOn(group.hosts).ifPresent(group::startWrite);
+        cluster.finish("a sync", stall);
+    }
+
+    private SimulatedHost pickLeadingHost() {
+        cluster.pass(draws.between(0, 2 * TIMEOUT));
+        return cluster.pick(cluster.groups).awaitLeader(cluster.hosts).host;
+    }
+
+    private List<SimulatedGroup> survivorsOf(SimulatedHost victim) {
+        return cluster.groups.stream().filter(group -> group.survives(victim)).toList();
+    }
+
+    private List<SimulatedGroup> ledBy(SimulatedHost victim) {
+        return survivorsOf(victim).stream()
+                .filter(group -> group.leaderOn(List.of(victim)).isPresent())
+                .toList();
+    }
+
+    /** Then the old leader, if it still runs, must not serve a stale read. */
+    private void awaitFailover(SimulatedHost victim, List<SimulatedGroup> led) {
+        for (SimulatedGroup group : led) {
+            group.awaitLeader(group.without(victim));
+            cluster.coverage.count(HostCounter.IDLE_FAILOVERS);
+        }
+        for (SimulatedGroup group : survivorsOf(victim)) {
+            group.insist(led.contains(group) ? group.without(victim) : group.hosts, group::write);
+            victim.replica(group).ifPresent(group::startRead);
+        }
+    }
+
+    private void writeWithout(SimulatedHost victim) {
+        survivorsOf(victim).forEach(group -> group.insist(group.without(victim), group::write));
+    }
+
+    private void awaitQuiescenceWithout(SimulatedHost victim) {
+        for (SimulatedGroup group : survivorsOf(victim)) {
+            cluster.await(
+                    "G2",
+                    group + " to quiesce without " + victim,
+                    PATIENCE,
+                    () -> group.isQuiescentOn(group.without(victim)));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Episodes in which the links between hosts are slow. */
+final class LinkEpisodes {
+
+    private static final int HOT_COMMANDS = 72;
+
+    private final HostCluster cluster;
+    private final Draws draws;
+
+    LinkEpisodes(HostCluster cluster) {
+        this.cluster = cluster;
+        draws = cluster.draws;
+    }
+
+    /** One group sends what its leader's links need several seconds for. The host's other groups must not wait for that (G3). */
+    void congest() {
+        SimulatedGroup hot = ServerEpisodes.pickReplicated(cluster);
+        SimulatedHost host = hot.awaitLeader(hot.hosts).host;
+        List<SimulatedGroup> cold = cluster.groups.stream()
+                .filter(group -> !group.equals(hot) && group.hosts.contains(host))
+                .toList();
+        for (SimulatedGroup group : cold) {
+            group.insist(
+                    group.hosts,
+                    leader -> leader.host.equals(host)
+                            ? group.write(leader)
+                            : leader.node.transferLeadership(host.number));
+        }
+        cluster.settle();
+        cluster.links.limit(host, draws.between(16 << 10, 24 << 10));
+        for (int i = 0; i < HOT_COMMANDS; i++) {
+            hot.leaderOn(hot.hosts).ifPresent(leader -> {
+                var unused = hot.write(leader, 900);
+            });
+            cluster.pass(TIMEOUT / 200);
+        }
+        for (SimulatedGroup group : cold) {
+            CompletableFuture<?> write = group.write(group.awaitLeader(group.hosts), Long.BYTES);
+            cluster.await(
+                    "G3",
+                    "a write of " + group + " on the congested links of " + host,
+                    3 * TIMEOUT / 2,
+                    () -> write.isDone() && !write.isCompletedExceptionally());
+            cluster.coverage.count(HostCounter.CONGESTED_WRITES);
+        }
+        cluster.pass(draws.between(0, 2 * TIMEOUT));
+    }
+
+    /**
+     * What a leader's host sends while a group wakes and quiesces arrives after the host or the replica has failed, and perhaps
+     * restarted. So do the reports of that failure. The group must still get a leader without client traffic (G1).
+     */
+    void delaySignals() {
+        SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
+        SimulatedReplica victim =
+                draws.chance(0.8) ? group.awaitLeader(group.hosts) : cluster.pick(group.replicasOn(group.hosts));
+        SimulatedHost host = victim.host;
+        group.startWrite(group.awaitLeader(group.hosts));
+        cluster.pass(draws.between(0, TIMEOUT / 4));
+        long sendingNanos = draws.between(TIMEOUT / 10, TIMEOUT / 2);
+        long lateNanos = draws.logUniform(TIMEOUT / 10, 4 * TIMEOUT);
+        cluster.links.hold(host, sendingNanos, lateNanos);
+        cluster.pass(sendingNanos);
+        boolean crashes = draws.nextBoolean();
+        if (crashes) {
+            host.crash();
+            cluster.hosts.forEach(peer -> reportGoneLate(host, peer));
+        } else {
+            victim.fail();
+        }
+        cluster.coverage.count(HostCounter.FAILURES_BEFORE_SIGNALS);
+        if (draws.nextBoolean()) {
+            cluster.pass(draws.between(0, lateNanos));
+            host.repair();
+            cluster.coverage.count(HostCounter.RESTARTS_BEFORE_SIGNALS);
+            return;
+        }
+        cluster.pass(sendingNanos + lateNanos);
+        for (SimulatedGroup each : crashes ? cluster.groups : List.of(group)) {
+            if (each.survives(host)) {
+                each.awaitLeader(each.hosts);
+                cluster.await("G2", each + " to quiesce", PATIENCE, () -> each.isQuiescentOn(each.hosts));
+            }
+        }
+    }
+
+    private void reportGoneLate(SimulatedHost gone, SimulatedHost peer) {
+        if (!peer.equals(gone) && draws.nextBoolean()) {
+            cluster.world.in(cluster.links.late(), () -> {
+                cluster.network.alarm(peer.number, gone.member.id());
+                cluster.network.reportGone(peer.number, gone.member.id());
+                if (gone.isUp()) {
+                    cluster.coverage.count(HostCounter.LATE_DEATH_REPORTS);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.MembershipAdmin;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.ResultDroppedException;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.workload.Answers;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/** One group on simulated hosts, with its oracle and the requests that episodes send straight to its replicas. */
+final class SimulatedGroup {
+
+    /** Small enough that a few dead clients reach them. */
+    static final SessionLimits SESSION_LIMITS = new SessionLimits(12, 16, 48, 1 << 20, 1 << 23);
+
+    final int id;
+    final GroupApplication application;
+    final CounterHistory history = new CounterHistory();
+
+    /** Replaced when a restore or a new bootstrap starts another history. */
+    SafetyOracle oracle;
+
+    /** The hosts that must have a replica. */
+    final List<SimulatedHost> hosts;
+
+    private final HostCluster cluster;
+
+    SimulatedGroup(HostCluster cluster, int id, List<SimulatedHost> hosts) {
+        this.cluster = cluster;
+        this.id = id;
+        this.hosts = hosts;
+        oracle = newOracle();
+        application = new GroupApplication(cluster, this);
+    }
+
+    private SafetyOracle newOracle() {
+        SafetyOracle fresh = new SafetyOracle(voters(), cluster.plan.config());
+        fresh.limitSessions(SESSION_LIMITS);
+        return fresh;
+    }
+
+    /** The membership to bootstrap with. */
+    Membership voters() {
+        return Membership.ofVoters(hosts.stream().map(host -> host.member).toList());
+    }
+
+    /** All replicas are lost, and the group is about to be bootstrapped again. */
+    void beginNewHistory() {
+        oracle = newOracle();
+        history.onRestored(0);
+    }
+
+    /** All replicas are lost, and one is about to start from a backup at this index and a forced membership. */
+    void forkHistory(long index) {
+        oracle = oracle.forkAt(index);
+    }
+
+    /** The running replicas on these hosts. */
+    List<SimulatedReplica> replicasOn(List<SimulatedHost> among) {
+        List<SimulatedReplica> replicas = new ArrayList<>();
+        among.forEach(host -> host.replica(this).ifPresent(replicas::add));
+        return replicas;
+    }
+
+    Optional<SimulatedReplica> leaderOn(List<SimulatedHost> among) {
+        return replicasOn(among).stream()
+                .filter(replica -> replica.node.status().isLeader())
+                .max(Comparator.comparingLong(replica -> replica.node.status().term()));
+    }
+
+    SimulatedReplica awaitLeader(List<SimulatedHost> among) {
+        cluster.await(
+                "G1",
+                "a leader of " + this + " on " + among,
+                HostCluster.PATIENCE,
+                () -> leaderOn(among).isPresent());
+        return leaderOn(among).orElseThrow();
+    }
+
+    List<SimulatedHost> without(SimulatedHost host) {
+        return hosts.stream().filter(other -> !other.equals(host)).toList();
+    }
+
+    boolean survives(SimulatedHost lost) {
+        return 2 * without(lost).size() > hosts.size();
+    }
+
+    /** Whether each of its hosts runs a replica that votes from its current store. */
+    boolean isComplete() {
+        List<SimulatedReplica> replicas = replicasOn(hosts);
+        return replicas.size() == hosts.size() && replicas.stream().allMatch(SimulatedReplica::isKnownVoter);
+    }
+
+    boolean isQuiescentOn(List<SimulatedHost> among) {
+        return leaderOn(among)
+                .map(leader -> leader.node.status())
+                .filter(leader -> replicasOn(among).stream().allMatch(replica -> replica.isQuiescentUnder(leader)))
+                .isPresent();
+    }
+
+    // --- clients ---
+
+    /** Repeats a request to the leader among these hosts until it succeeds (G3). */
+    void insist(List<SimulatedHost> among, Function<SimulatedReplica, CompletableFuture<?>> request) {
+        for (long end = cluster.world.nowNanos() + HostCluster.PATIENCE; ; cluster.pass(HostCluster.TIMEOUT / 5)) {
+            CompletableFuture<?> result = request.apply(awaitLeader(among));
+            cluster.await("G3", "a request to " + this, HostCluster.PATIENCE, result::isDone);
+            if (!result.isCompletedExceptionally()) {
+                return;
+            }
+            if (cluster.world.nowNanos() > end) {
+                throw new Violation(
+                        "G3",
+                        "a request keeps failing: "
+                                + result.handle((value, failure) -> failure).join() + "; " + describe());
+            }
+        }
+    }
+
+    /** Changes the membership. An attempt with an unknown outcome may have made the change; a write then commits it. */
+    void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
+        insist(
+                hosts,
+                leader -> isMade.test(leader.node.status().membership())
+                        ? write(leader)
+                        : request.apply(leader.node.membership()));
+        cluster.coverage.count(Counter.SIMPLE_CHANGES);
+    }
+
+    /** Does not wait; the outcome is checked all the same. */
+    void startWrite(SimulatedReplica replica) {
+        var unused = write(replica);
+    }
+
+    void startRead(SimulatedReplica replica) {
+        var unused = read(replica);
+    }
+
+    CompletableFuture<?> write(SimulatedReplica replica) {
+        return write(replica, (int) cluster.draws.logUniform(Long.BYTES, 900));
+    }
+
+    CompletableFuture<?> write(SimulatedReplica replica, int bytes) {
+        long command = history.newCommand();
+        CompletableFuture<Applied> result =
+                replica.node.propose(ByteBuffer.allocate(bytes).putLong(command).array());
+        checkWrite(command, result);
+        cluster.clients.onTraffic(this);
+        return result;
+    }
+
+    CompletableFuture<?> read(SimulatedReplica replica) {
+        ReadPolicy policy = cluster.draws.nextBoolean() ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
+        CompletableFuture<Long> result = replica.node.read(policy, replica::count);
+        checkRead(result, count -> count);
+        cluster.clients.onTraffic(this);
+        return result;
+    }
+
+    // --- checks ---
+
+    /** Checks the outcome of a command that has just been proposed. */
+    void checkWrite(long command, CompletableFuture<Applied> result) {
+        CounterHistory.Start start = history.now();
+        var unused = result.whenComplete((applied, failure) -> check(() -> {
+            if (failure == null) {
+                cluster.answers.count(Answers.Kind.ACKNOWLEDGED);
+                history.onAcknowledged(
+                        command, ByteBuffer.wrap(applied.result()).getLong(), start);
+            } else if (failure instanceof ResultDroppedException) {
+                history.onResultDropped(command);
+            } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
+                cluster.answers.count(Answers.Kind.REFUSED);
+                history.onRefused(command);
+            } else {
+                onFailed(Answers.Kind.UNKNOWN, failure);
+            }
+        }));
+    }
+
+    /** Checks the outcome of a linearizable read that has just begun. */
+    <T> void checkRead(CompletableFuture<T> result, ToLongFunction<T> count) {
+        CounterHistory.Start start = history.now();
+        var unused = result.whenComplete((answer, failure) -> check(() -> {
+            if (failure == null) {
+                cluster.answers.count(Answers.Kind.READ);
+                history.onRead(count.applyAsLong(answer), start);
+            } else {
+                onFailed(Answers.Kind.READ_REFUSED, failure);
+            }
+        }));
+    }
+
+    /** A replica has applied a command. */
+    void onCounted(long command, long count) {
+        check(() -> history.onApplied(command, count));
+    }
+
+    private void onFailed(Answers.Kind kind, Throwable failure) {
+        cluster.answers.count(kind);
+        if (!(failure instanceof RaftException || failure instanceof CancellationException)) {
+            cluster.fail(this, failure);
+        }
+    }
+
+    /** The caller is a future or a node, which would swallow a violation. */
+    private void check(Runnable rule) {
+        try {
+            rule.run();
+        } catch (RuntimeException e) {
+            cluster.fail(this, e);
+        }
+    }
+
+    String describe() {
+        return this + " "
+                + replicasOn(cluster.hosts).stream()
+                        .map(SimulatedReplica::describe)
+                        .toList();
+    }
+
+    @Override
+    public String toString() {
+        return "group " + id;
+    }
+}

@@ -1,0 +1,363 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.host.HostParts;
+import io.balsa.raft.runtime.host.HostRuntime;
+import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.world.CrashModes;
+import io.balsa.raft.testkit.world.FailureCauses;
+import io.balsa.raft.testkit.world.ServerClock;
+import io.balsa.raft.testkit.world.ServerDisk;
+import io.balsa.raft.testkit.world.SimulatedCheckpoints;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.WorldScheduler;
+import io.balsa.raft.transport.Transport;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** A real {@link HostRuntime} with its shared log on a simulated disk, across crashes and restarts. */
+final class SimulatedHost implements WorldScheduler.Host {
+
+    static final String CLUSTER = "simulated";
+
+    private static final int SEGMENT_BYTES = 4 << 10;
+    private static final int SCRUBBED_BYTES_PER_SECOND = 64 << 10;
+    private static final int MAX_LIVE_BYTES = 2 * SEGMENT_BYTES;
+
+    /** As much garbage as live entries, three segments in use, and two for the unused ends of segments. */
+    static final int MAX_LOG_BYTES = 2 * MAX_LIVE_BYTES + 5 * SEGMENT_BYTES;
+
+    final HostCluster cluster;
+    final int number;
+    final Member member;
+    final ServerDisk faults;
+    private final Draws draws;
+    private SimulatedDisk disk;
+    private final ServerClock clock;
+    private final HostParts.Limits limits;
+    private final boolean scrubs;
+    private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
+    // the store that the application's data belongs to
+    private final SortedMap<Integer, Long> dataByGroup = new TreeMap<>();
+    private final SortedMap<Integer, ReplicaDatabase> databases = new TreeMap<>();
+    private final Set<Long> deletedStores = new TreeSet<>();
+
+    private WorldScheduler threads;
+    private ListenerThreads listeners;
+    private @Nullable HostRuntime runtime;
+    private long pausedUntilNanos;
+    private long backlogUntilNanos;
+    private boolean starting;
+    private boolean full;
+    private int crashes;
+
+    SimulatedHost(HostCluster cluster, int number) {
+        this.cluster = cluster;
+        this.number = number;
+        member = Member.of(number, SimulatedNetwork.address(number, 0));
+        draws = Draws.stream(cluster.plan.seed(), "host " + number);
+        faults = new ServerDisk(draws);
+        disk = new SimulatedDisk("disk of host " + number, faults);
+        int drift = cluster.plan.driftPpm();
+        clock = new ServerClock(
+                cluster.world, draws.between(-(1L << 40), 1L << 40), (int) draws.between(-drift, drift));
+        int dedicated = draws.nextInt(8);
+        int crowd = draws.nextInt(6); // of at most five groups
+        limits = new HostParts.Limits(
+                1 + draws.nextInt(2),
+                2,
+                1,
+                1 << draws.nextInt(4),
+                crowd,
+                group -> group == dedicated,
+                1 + draws.nextInt(2));
+        scrubs = draws.nextBoolean();
+        threads = new WorldScheduler(cluster.world, this);
+        listeners = new ListenerThreads(this, draws);
+    }
+
+    boolean isUp() {
+        return runtime != null;
+    }
+
+    HostRuntime runtime() {
+        return Objects.requireNonNull(runtime, "the host is down");
+    }
+
+    Optional<SimulatedReplica> replica(SimulatedGroup group) {
+        return Optional.ofNullable(replicas.get(group.id)).filter(SimulatedReplica::isRunning);
+    }
+
+    int crashes() {
+        return crashes;
+    }
+
+    // --- lifecycle ---
+
+    void start() {
+        cluster.world.log(this, () -> "starts");
+        HostStorage storage = SharedFileStorage.builder(disk)
+                .segmentBytes(SEGMENT_BYTES)
+                .maxLiveBytes(MAX_LIVE_BYTES)
+                .scrubBytesPerSecond(scrubs ? SCRUBBED_BYTES_PER_SECOND : 0)
+                .build();
+        HostParts parts = new HostParts(
+                CLUSTER,
+                member.id(),
+                storage,
+                new BoundedTransport(this),
+                cluster.plan.config(),
+                this::build,
+                this::deleteData,
+                limits);
+        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), threads));
+        var unused = runtime.terminated()
+                .whenComplete(
+                        (done, cause) -> Optional.ofNullable(cause).ifPresent(failure -> onFailure(this, failure)));
+        starting = true;
+        try {
+            runtime().start();
+        } catch (StorageException | SimulatedDisk.PowerCut e) {
+            onFailure(this, e);
+        }
+        starting = false;
+        crashIfDiskFailed();
+        cluster.pass(0);
+    }
+
+    private NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams) {
+        SimulatedReplica replica =
+                new SimulatedReplica(this, cluster.groups.get(group - 1), initial, storage, transport, seams);
+        replicas.put(group, replica);
+        return replica.node;
+    }
+
+    /** Ends this host's faults, and restarts it or its stopped replicas. */
+    void repair() {
+        faults.endFaults();
+        full = false;
+        disk.capacity(Long.MAX_VALUE);
+        cluster.pass(Math.max(pausedUntilNanos, backlogUntilNanos) - cluster.world.nowNanos());
+        if (!isUp()) {
+            start();
+        }
+        for (SimulatedGroup group : cluster.groups) {
+            if (runtime().groups().contains(group.id) && replica(group).isEmpty()) {
+                cluster.finish("a restart of " + group, runtime().restart(group.id));
+            }
+        }
+        if (!runtime().groups().equals(dataByGroup.keySet())) {
+            throw new Violation(
+                    "G4",
+                    this + " has the groups " + runtime().groups() + ", but application data of "
+                            + dataByGroup.keySet());
+        }
+    }
+
+    /** The host is down, and loses its disk with the application's data. */
+    void replaceDisk() {
+        disk = new SimulatedDisk("disk of host " + number, faults);
+        dataByGroup.clear();
+        databases.clear();
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    void pause(long nanos) {
+        cluster.world.log(this, () -> "pauses for " + nanos / 1e9 + " s");
+        pausedUntilNanos = Math.max(pausedUntilNanos, cluster.world.nowNanos() + nanos);
+        cluster.hosts.forEach(peer -> cluster.network.clog(SimulatedNetwork.link(peer.number, number), nanos));
+    }
+
+    /** Delays only the consensus workers, as thousands of other groups would. */
+    void delayConsensus(long nanos) {
+        cluster.world.log(this, () -> "has a consensus backlog of " + nanos / 1e9 + " s");
+        backlogUntilNanos = Math.max(backlogUntilNanos, cluster.world.nowNanos() + nanos);
+    }
+
+    boolean canBeOverloaded() {
+        return replicas.values().stream().filter(SimulatedReplica::isRunning).count() > limits.crowd();
+    }
+
+    boolean isPaused() {
+        return pausedUntilNanos > cluster.world.nowNanos();
+    }
+
+    /** Shuts the host down cleanly, and ends its process. By then its listeners have lost every leadership (E2). */
+    void close() {
+        listeners.stopDelaying();
+        runtime().close();
+        if (!replicas.values().stream().allMatch(SimulatedReplica::hasCurrentListener)) {
+            throw new Violation("E2", this + " is closed, but a listener still holds a leadership");
+        }
+        crash();
+    }
+
+    /** Ends the process. The peers' transports notice only if the machine keeps running. */
+    void crash() {
+        SimulatedDisk.Crash mode = draws.chance(0.3) ? SimulatedDisk.Crash.PROCESS_ONLY : CrashModes.any(draws);
+        cluster.world.log(this, () -> "crashes: " + mode);
+        crashes++;
+        threads.kill();
+        threads = new WorldScheduler(cluster.world, this);
+        listeners.kill();
+        listeners = new ListenerThreads(this, draws);
+        cluster.network.disconnect(number);
+        replicas.keySet().forEach(group -> cluster.groups.get(group - 1).oracle.onCrash(member.id()));
+        replicas.clear();
+        runtime = null;
+        faults.restarted();
+        disk.crash(mode, draws);
+        databases.values().forEach(ReplicaDatabase::crash);
+
+        if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
+            cluster.network.refuseFor(number);
+        }
+    }
+
+    /** The workers catch a power cut like any failure, so the rest of their pass has run on a dead disk. */
+    void crashIfDiskFailed() {
+        if (faults.isPowerless()) {
+            cluster.coverage.count(HostCounter.POWER_CUTS);
+        }
+        if (faults.isPowerless() || faults.hasHit()) {
+            crash();
+        }
+    }
+
+    // --- the application ---
+
+    /** Half of the listeners run directly on the replica's threads, where they see every intermediate state. */
+    Executor listenerExecutor() {
+        return draws.nextBoolean() ? Runnable::run : listeners;
+    }
+
+    ReplicaDatabase database(SimulatedGroup group) {
+        return databases.computeIfAbsent(group.id, id -> new ReplicaDatabase(this, group, draws));
+    }
+
+    SimulatedCheckpoints checkpoints(SimulatedGroup group) {
+        return new SimulatedCheckpoints(disk, "checkpoint-" + group.id, () -> full, cluster.coverage);
+    }
+
+    /** One disk operation on behalf of the application, which any armed fault may hit. */
+    void touchDisk() {
+        try {
+            disk.list();
+        } catch (IOException e) {
+            throw new StorageException("cannot access the application's data", e);
+        }
+    }
+
+    // --- the store ---
+
+    void fillDisk() {
+        cluster.world.log(this, () -> "has a full disk");
+        full = true;
+        disk.capacity(disk.usedBytes());
+    }
+
+    long logBytes() {
+        return files().logBytes();
+    }
+
+    HostFiles files() {
+        return new HostFiles(this, disk);
+    }
+
+    boolean scrubs() {
+        return scrubs;
+    }
+
+    // --- checks ---
+
+    void onFailure(Object where, Throwable cause) {
+        boolean injected = (faults.isPowerless() || faults.hasHit())
+                && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isStorageFailure(cause));
+        if (!injected) {
+            cluster.fail(where, cause);
+        }
+    }
+
+    /** A store never outlives its application data, and a new one never inherits another's (G4). */
+    void onOpened(SimulatedGroup group, long storeId) {
+        if (deletedStores.contains(storeId)) {
+            throw new Violation("G4", "a deleted replica is back");
+        }
+        if (dataByGroup.computeIfAbsent(group.id, id -> storeId) != storeId) {
+            throw new Violation("G4", "a new store finds the application data of an earlier one");
+        }
+    }
+
+    private void deleteData(int group) {
+        touchDisk();
+        databases.remove(group);
+        Optional.ofNullable(dataByGroup.remove(group)).ifPresent(deletedStores::add);
+        if (starting) {
+            cluster.coverage.count(HostCounter.DELETIONS_RESUMED);
+        }
+    }
+
+    void onElectionTurn() {
+        cluster.coverage.count(HostCounter.ELECTION_TURNS);
+        long turns = replicas.values().stream()
+                .filter(SimulatedReplica::hasElectionTurn)
+                .count();
+        if (turns > limits.elections()) {
+            throw new Violation("G5", turns + " replicas may campaign, but the limit is " + limits.elections());
+        }
+    }
+
+    // --- time ---
+
+    @Override
+    public long cycleNanos(Agent agent) {
+        boolean computes = agent.name().startsWith("consensus")
+                || agent.name().startsWith("apply")
+                || agent.name().equals("beat");
+        return computes ? draws.between(1_000, 50_000) : draws.between(32_000, 64_000) << draws.nextInt(8);
+    }
+
+    @Override
+    public long frozenUntilNanos() {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public long frozenUntilNanos(Agent agent) {
+        return Math.max(pausedUntilNanos, agent.name().startsWith("consensus") ? backlogUntilNanos : 0);
+    }
+
+    @Override
+    public long worldNanos(long nanos) {
+        return clock.worldNanos(nanos);
+    }
+
+    @Override
+    public void onLate(Agent agent, long nanos) {}
+
+    @Override
+    public String toString() {
+        return "host " + number;
+    }
+}

@@ -1,0 +1,401 @@
+package io.balsa.raft.testkit.host;
+
+import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.world.ForwardingStorage;
+import io.balsa.raft.testkit.world.HostedMachine;
+import io.balsa.raft.testkit.world.SimulatedCheckpoints;
+import io.balsa.raft.testkit.world.SimulatedDatabase;
+import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.transport.Transport;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One incarnation of a group's replica on a simulated host. It reports to the group's oracle. */
+final class SimulatedReplica implements Probe {
+
+    /** A failure that the simulator injected. */
+    private static final class Injected extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    final SimulatedHost host;
+    final NodeRuntime node;
+    final BlockingPoint inSync = new BlockingPoint();
+    final BlockingPoint inApply = new BlockingPoint();
+    private final HostCluster cluster;
+    private final SimulatedGroup group;
+    private final SafetyOracle oracle;
+    private final NodeId id;
+    private final Seams seams;
+    private final CounterMachine machine;
+    private final Optional<SimulatedDatabase.Connection> database;
+    private boolean running;
+    private boolean quiescent;
+    private boolean failing;
+    private CheckedListener listener;
+    private LeadershipListener.Registration registration;
+    private @Nullable Runnable onActivation;
+    private long publishedSnapshots;
+    private long sent;
+    private boolean peersOnlyInLog;
+
+    SimulatedReplica(
+            SimulatedHost host,
+            SimulatedGroup group,
+            Membership initial,
+            Storage storage,
+            Transport transport,
+            Seams seams) {
+        this.host = host;
+        this.group = group;
+        this.seams = seams;
+        cluster = host.cluster;
+        oracle = group.oracle;
+        id = host.member.id();
+        machine = new CounterMachine(group, inApply);
+        boolean durable = group.application.has(Trait.DURABLE);
+        database = durable ? Optional.of(host.database(group).connect(machine)) : Optional.empty();
+        NodeParts.Options options = NodeParts.Options.DEFAULT.withSessionLimits(SimulatedGroup.SESSION_LIMITS);
+        NodeParts parts = new NodeParts(
+                NodeIdentity.groupName(SimulatedHost.CLUSTER, group.id),
+                id,
+                initial,
+                withTraits(),
+                new Store(storage),
+                transport,
+                cluster.plan.config(),
+                Runnable::run,
+                new EventEmitter(id),
+                durable && host.database(group).takeRebuildRequest() ? options.withRebuildState() : options);
+        node = new NodeRuntime(
+                parts,
+                new Seams(
+                                seams.clock(),
+                                new Draws(seams.random().nextLong()),
+                                this::schedule,
+                                seams.probe(),
+                                seams.hosting())
+                        .withProbe(this),
+                GroupApplication.LEVELS);
+        listener = new CheckedListener(this);
+        registration = register(listener);
+    }
+
+    private StateMachine withTraits() {
+        Optional<SimulatedCheckpoints> checkpoints =
+                group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
+        HostedMachine hosted =
+                new HostedMachine(machine, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
+        return group.application.has(Trait.BATCH_APPLY) ? hosted.batched() : hosted.unbatched();
+    }
+
+    private LeadershipListener.Registration register(CheckedListener added) {
+        group.application.watch(added);
+        return node.onLeadership(added, host.listenerExecutor());
+    }
+
+    /** Removes the leadership listener and adds another, in whatever role the replica is. */
+    void replaceListener() {
+        listener.onRemoved();
+        registration.close();
+        listener = new CheckedListener(this);
+        registration = register(listener);
+    }
+
+    boolean hasCurrentListener() {
+        return listener.isCurrent();
+    }
+
+    /** Runs the action when this replica next appends an activation, before it sends the entry. */
+    CompletableFuture<Void> onNextActivation(Runnable action) {
+        return CompletableFuture.runAsync(action, task -> onActivation = task);
+    }
+
+    private AgentScheduler.Handle schedule(Agent agent, AgentScheduler.FailureHandler handler) {
+        return seams.scheduler().start(agent, (failed, cause) -> {
+            running = false;
+            if (cause instanceof Injected) {
+                cluster.coverage.count(HostCounter.REPLICAS_FAILED);
+            } else {
+                host.onFailure(this, cause);
+            }
+            handler.onFailure(failed, cause);
+        });
+    }
+
+    /** Makes the consensus agent throw, without any message that would wake the peers. */
+    void fail() {
+        cluster.world.log(this, () -> "fails");
+        failing = true;
+        running = false;
+        node.batching(cluster.plan.config().batching());
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    boolean hasElectionTurn() {
+        return seams.hosting().orElseThrow().mayCampaign();
+    }
+
+    boolean considersLive(SimulatedHost peer) {
+        return seams.hosting().orElseThrow().isLive(peer.member.id());
+    }
+
+    boolean isKnownVoter() {
+        Membership membership = node.status().membership();
+        return membership.isVoter(id)
+                && membership.storeOf(id) == node.identity().storeId();
+    }
+
+    boolean isQuiescentUnder(RaftStatus leader) {
+        RaftStatus own = node.status();
+        return quiescent && own.term() == leader.term() && own.appliedIndex() == leader.lastIndex();
+    }
+
+    boolean restsAsObsolete() {
+        return quiescent && node.health().has(RaftHealth.Kind.NO_MEMBER);
+    }
+
+    long count() {
+        return machine.count();
+    }
+
+    int level() {
+        return machine.level();
+    }
+
+    boolean isUnderRepair() {
+        return oracle.isUnderRepair(id);
+    }
+
+    /** How many snapshots it has taken or received. */
+    /** Whether it has been the sole voter since its last snapshot, so that lost entries can make it take itself for one. */
+    boolean hasPeersOnlyInLog() {
+        return peersOnlyInLog;
+    }
+
+    long publishedSnapshots() {
+        return publishedSnapshots;
+    }
+
+    long sentMessages() {
+        return sent;
+    }
+
+    @Override
+    public void onStep(RaftCore core, Input input) {
+        if (failing) {
+            throw new Injected();
+        }
+        oracle.onStep(id, core, input);
+        if (input instanceof Input.FromHost fromHost) {
+            cluster.world.log(this, input::toString);
+            onFromHost(fromHost);
+        } else if (input instanceof Input.Received received) {
+            cluster.world.log(Trace.MessageEvent.DELIVERED, received.message());
+        }
+    }
+
+    private void onFromHost(Input.FromHost input) {
+        if (input instanceof Input.SpaceNeeded) {
+            cluster.coverage.count(HostCounter.COMPACTIONS);
+        } else if (input instanceof Input.Crowded flood && flood.crowded()) {
+            cluster.coverage.count(HostCounter.CROWDED);
+        } else if (input instanceof Input.ElectionsAllowed turn) {
+            if (turn.allowed()) {
+                host.onElectionTurn();
+            }
+        } else if (input instanceof Input.Quiesced || input instanceof Input.Resumed) {
+            quiescent = input instanceof Input.Quiesced;
+            cluster.coverage.count(quiescent ? HostCounter.QUIESCED : HostCounter.RESUMED);
+        }
+    }
+
+    @Override
+    public void onReady(RaftCore core, Ready ready) {
+        cluster.world.note(ready.term() * 31 + ready.commitIndex());
+        for (Notice notice : ready.notices()) {
+            cluster.world.log(this, notice::toString);
+            if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
+                cluster.coverage.count(Counter.ELECTIONS_WON);
+            }
+        }
+        oracle.onReady(id, core, ready);
+        Runnable action = onActivation;
+        if (action != null && ready.entries().stream().anyMatch(SimulatedReplica::isActivation)) {
+            onActivation = null;
+            action.run();
+        }
+    }
+
+    private static boolean isActivation(EntryRun run) {
+        return run.kind() == EntryKind.SESSION && SessionRequest.hasLaterVersion(run.payload(run.firstIndex()));
+    }
+
+    @Override
+    public void onSend(Message message) {
+        sent++;
+        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry is no campaign
+            oracle.onSent(message);
+        }
+    }
+
+    @Override
+    public void onDurable(long number) {
+        oracle.onDurable(id, number);
+    }
+
+    @Override
+    public void onApplied(EntryRun run, long index, byte[] result) {
+        oracle.onApplied(id, run, index, result);
+        group.application.onApplied(run, index, result);
+        listener.onApplied(run.term());
+    }
+
+    @Override
+    public void onApplying(EntryRun run, long firstIndex, long lastIndex) {
+        if (run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+            for (long index = firstIndex; index <= lastIndex; index++) {
+                group.application.onApplied(run, index, new byte[0]);
+            }
+        }
+    }
+
+    @Override
+    public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
+        database.ifPresent(open -> open.requireIdle("returns results from"));
+    }
+
+    @Override
+    public void onResumed(LogPosition last) {
+        cluster.world.log(this, () -> "resumes its database after " + last);
+        cluster.coverage.count(HostCounter.DATABASES_RESUMED);
+        oracle.onResumed(id, last);
+    }
+
+    @Override
+    public void onSnapshotTaken(SnapshotInfo snapshot) {
+        cluster.world.log(this, () -> "has taken a " + snapshot);
+        cluster.coverage.count(Counter.SNAPSHOTS_TAKEN);
+        onPublished(snapshot);
+        oracle.onSnapshotTaken(id, snapshot);
+    }
+
+    @Override
+    public void onSnapshotReceived(SnapshotInfo snapshot) {
+        if (snapshot.sizeBytes() > GroupApplication.SMALL_SNAPSHOT_BYTES) {
+            cluster.coverage.count(HostCounter.LARGE_SNAPSHOTS);
+        }
+        onPublished(snapshot);
+        oracle.onSnapshotReceived(id, snapshot);
+    }
+
+    private void onPublished(SnapshotInfo snapshot) {
+        publishedSnapshots++;
+        peersOnlyInLog = isAloneIn(snapshot.membership());
+    }
+
+    private boolean isAloneIn(Membership membership) {
+        return membership.voters().stream().allMatch(id::equals);
+    }
+
+    @Override
+    public void onRestored(SnapshotInfo snapshot) {
+        oracle.onRestored(id, snapshot);
+    }
+
+    @Override
+    public void onLeaseRead(long index) {
+        cluster.coverage.count(HostCounter.LEASE_READS);
+        oracle.onLeaseRead(id, index);
+        oracle.onLeaseUsed(id, seams.clock().nanoTime());
+    }
+
+    String describe() {
+        RaftStatus status = node.status();
+        return host + ": " + (quiescent ? "quiescent " : "") + status.role() + " in term " + status.term()
+                + ", applied " + status.appliedIndex() + " of " + status.lastIndex()
+                + (isUnderRepair() ? ", under repair" : "");
+    }
+
+    @Override
+    public String toString() {
+        return group + " on " + host;
+    }
+
+    private final class Store extends ForwardingStorage {
+
+        Store(Storage storage) {
+            super(storage);
+        }
+
+        @Override
+        public StoredState open(NodeIdentity identity, Membership initial) {
+            try {
+                StoredState found = super.open(identity, initial);
+                oracle.onStart(id, found, entriesOf(found));
+                host.onOpened(group, found.identity().storeId());
+                running = true;
+                peersOnlyInLog = isAloneIn(
+                                found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()))
+                        || found.memberships().stream().anyMatch(entry -> isAloneIn(Membership.decode(entry.data())));
+                if (oracle.isUnderRepair(id)) {
+                    cluster.coverage.count(HostCounter.REPAIRS);
+                }
+                return found;
+            } catch (RuntimeException | AssertionError e) {
+                host.onFailure(SimulatedReplica.this, e);
+                throw e;
+            }
+        }
+
+        @Override
+        public void sync() {
+            inSync.reach();
+            super.sync();
+        }
+
+        @Override
+        public void close() {
+            running = false;
+            oracle.onCrash(id);
+            super.close();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.balsa.raft.testkit.host;
+
+import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.world.SimulatedDatabase;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Episodes in which stored data is lost or falls behind: sectors of the log, snapshots and databases. */
+final class StorageEpisodes {
+
+    private final HostCluster cluster;
+    private final Draws draws;
+
+    StorageEpisodes(HostCluster cluster) {
+        this.cluster = cluster;
+        draws = cluster.draws;
+    }
+
+    /**
+     * A stopped host loses a sector, so its replicas no longer know where their logs ended. They must vote again (G6), although the
+     * leaders stay and may have nothing to write. A group without peers would keep the store from opening, and so
+     * would one whose peers are named only in the lost entries.
+     */
+    void loseSector() {
+        cluster.groups.forEach(group -> group.insist(group.hosts, group::write));
+        cluster.settle();
+        SimulatedHost host = cluster.pick(cluster.hosts);
+        if (!cluster.groups.stream().allMatch(group -> group.survives(host))) {
+            return;
+        }
+        for (SimulatedGroup group : cluster.groups) {
+            host.replica(group)
+                    .filter(SimulatedReplica::hasPeersOnlyInLog)
+                    .ifPresent(replica -> compact(group, replica));
+        }
+        host.close();
+        host.files().loseLogSector();
+        cluster.coverage.count(HostCounter.SECTORS_LOST);
+        if (draws.nextBoolean()) {
+            cluster.groups.forEach(group -> group.insist(group.without(host), group::write));
+        }
+        host.start();
+        if (draws.chance(0.3)) {
+            cluster.pass(draws.logUniform(TIMEOUT / 100, 2 * TIMEOUT));
+            host.crash();
+        }
+    }
+
+    /** An idle leader's snapshot is corrupt. It must be replaced (G6), also when only that snapshot can restore the majority. */
+    void corruptSnapshot() {
+        SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
+        SimulatedHost lagging = cluster.pick(group.without(group.awaitLeader(group.hosts).host));
+        leaveBehind(lagging, List.of(group));
+        cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+        SimulatedReplica victim = group.awaitLeader(group.hosts);
+        compact(group, victim);
+        long published = victim.publishedSnapshots();
+        victim.host.files().flipSnapshotBit(group);
+        cluster.coverage.count(HostCounter.SNAPSHOTS_CORRUPTED);
+        if (victim.host.scrubs() && draws.nextBoolean()) {
+            cluster.await(
+                    "G6",
+                    victim + " to replace its corrupt snapshot",
+                    PATIENCE,
+                    () -> victim.publishedSnapshots() > published);
+            cluster.coverage.count(HostCounter.SNAPSHOTS_SCRUBBED);
+        }
+        if (draws.chance(0.2)) {
+            victim.host.crash();
+        } else {
+            restoreBareMajority(group, victim.host, lagging);
+        }
+        cluster.settle();
+        // No one may have read it, and a later episode may corrupt the other replicas.
+        group.insist(group.hosts, group::write);
+        cluster.settle();
+        compact(group, victim.host.replica(group).orElseThrow());
+    }
+
+    private void restoreBareMajority(SimulatedGroup group, SimulatedHost leader, SimulatedHost lagging) {
+        List<SimulatedHost> others = new ArrayList<>(group.without(lagging));
+        others.remove(leader);
+        while (2 * (others.size() + 1) > group.hosts.size()) {
+            others.remove(draws.nextInt(others.size())).crash();
+        }
+        lagging.start();
+        group.insist(group.hosts, group::write);
+    }
+
+    /** A host misses what all its groups compact, and then receives their snapshots at once, while its databases fail. */
+    void catchUp() {
+        SimulatedHost host = cluster.pick(cluster.hosts);
+        List<SimulatedGroup> groups = cluster.groups.stream()
+                .filter(group -> group.hosts.contains(host) && group.survives(host))
+                .toList();
+        leaveBehind(host, groups);
+        for (SimulatedGroup group : groups) {
+            if (group.application.has(Trait.DURABLE) && draws.chance(0.4)) {
+                discard(host.database(group));
+            }
+        }
+        for (int crashes = draws.nextInt(3); crashes > 0 && !host.isUp(); crashes--) {
+            if (draws.chance(0.7)) {
+                host.faults.cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
+            } else {
+                host.faults.cutPowerAfter((int) draws.logUniform(20, 400));
+            }
+            host.start();
+            cluster.pass(TIMEOUT);
+        }
+    }
+
+    private void discard(ReplicaDatabase database) {
+        if (draws.nextBoolean()) {
+            database.delete();
+        } else {
+            database.requestRebuild();
+        }
+        cluster.coverage.count(HostCounter.DATABASES_DISCARDED);
+    }
+
+    /** Crashes the host, and moves the other replicas' logs beyond its own. */
+    private void leaveBehind(SimulatedHost host, List<SimulatedGroup> groups) {
+        host.crash();
+        for (SimulatedGroup group : groups) {
+            group.insist(group.hosts, group::write);
+            group.insist(group.hosts, group::write);
+            // The leader keeps entries for a follower until it has been silent for an election timeout.
+            cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+            group.replicasOn(group.hosts).forEach(replica -> compact(group, replica));
+        }
+    }
+
+    private void compact(SimulatedGroup group, SimulatedReplica replica) {
+        group.insist(group.hosts, leader -> replica.node.compact());
+    }
+}

@@ -1,0 +1,180 @@
+package io.balsa.raft.testkit.scenario;
+
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.workload.Ledger;
+import io.balsa.raft.testkit.world.HostedMachine;
+import io.balsa.raft.testkit.world.SimulatedDatabase;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * What {@code ClusterRun} cannot do to a database, because its oracle rules it out. A database that does not belong to the log is
+ * refused unchanged (P3). A divergence survives restarts until a rebuild removes it, even from the local snapshot (P4).
+ */
+public final class DatabaseScenario {
+
+    private final LifecycleCluster cluster;
+    private final Draws draws;
+    private final Coverage coverage;
+    private Runnable beforeCommit = () -> {};
+
+    private record Replica(LifecycleCluster.Store store, SimulatedDatabase database) {}
+
+    public DatabaseScenario(LifecycleCluster cluster, Draws draws, Coverage coverage) {
+        this.cluster = cluster;
+        this.draws = draws;
+        this.coverage = coverage;
+        cluster.config().divergenceInterval(1).snapshots(SnapshotConfig.defaults());
+    }
+
+    public void run() {
+        refuseMismatches();
+        cluster.killAll();
+        diverge();
+    }
+
+    private void refuseMismatches() {
+        Replica original = newReplica(cluster.newStore(1, 1));
+        runAlone(original, 1);
+        Replica twin = newReplica(cluster.newStore(1, 1));
+        runAlone(twin, 1);
+        requireRefusal(new Replica(twin.store, original.database), "another store");
+
+        Replica backup = newReplica(copyOf(original.store));
+        int writes = 2 + draws.nextInt(4);
+        runAlone(original, writes);
+        requireRefusal(new Replica(backup.store, original.database), "ahead of the log");
+
+        runAlone(backup, 1);
+        runAlone(backup, writes); // the same indexes in a later term
+        requireRefusal(new Replica(backup.store, original.database), "contradicts the log");
+    }
+
+    private void runAlone(Replica replica, int writes) {
+        start(replica);
+        for (int i = 0; i < writes; i++) {
+            cluster.write("write " + draws.nextLong(), 1);
+        }
+        cluster.kill(1);
+    }
+
+    private LifecycleCluster.Store copyOf(LifecycleCluster.Store store) {
+        LifecycleCluster.Store copy = cluster.newStore(1, 1);
+        try {
+            for (String name : store.disk().list()) {
+                try (DiskFile from = store.disk().open(name);
+                        DiskFile to = copy.disk().create(name)) {
+                    to.writeAll(from.readAll(ByteBuffer.allocate((int) from.size()), 0), 0);
+                    to.force();
+                }
+            }
+            copy.disk().syncDirectory();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return copy;
+    }
+
+    private void requireRefusal(Replica mismatched, String reason) {
+        int transactions = mismatched.database.size();
+        try {
+            start(mismatched);
+        } catch (StorageException e) {
+            if (!e.toString().contains(reason) || mismatched.database.size() != transactions) {
+                throw new Violation("P3", "expected an unchanged database and a refusal for '" + reason + "': " + e, e);
+            }
+            coverage.count(Counter.DATABASES_REFUSED);
+            return;
+        }
+        throw new Violation("P3", "a node started instead of refusing its database: " + reason);
+    }
+
+    private void diverge() {
+        List<Replica> replicas = Stream.of(1, 2, 3)
+                .map(id -> newReplica(cluster.newStore(id, 1, 2, 3)))
+                .toList();
+        replicas.forEach(this::start);
+        cluster.write("before", 1, 2, 3);
+        int id = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
+        Replica victim = replicas.get(id - 1);
+        cluster.get(id).journal().add("stray row");
+        cluster.write("hides the row", 1, 2, 3);
+        if (draws.nextBoolean()) {
+            cluster.finish(cluster.get(id).node().snapshots().trigger()).join();
+        }
+
+        cluster.network().endFaults(); // only the next checkpoint makes up for a lost hash report, and none follows
+        restartBeforeReport(victim);
+        cluster.insist(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
+        cluster.pass(10 * LifecycleCluster.SECOND);
+        require(isQuarantined(id), "a restart hid a divergence");
+
+        cluster.killAll();
+        start(victim);
+        require(isQuarantined(id), "a restart lifted a quarantine");
+
+        replicas.forEach(this::start);
+        start(victim, NodeParts.Options.DEFAULT.withRebuildState());
+        cluster.pass(LifecycleCluster.SECOND);
+        require(!cluster.get(id).journal().contains("stray row"), "a rebuild kept diverged data");
+        cluster.write("after", 1, 2, 3);
+        require(!isQuarantined(id), "a rebuilt replica is still quarantined");
+        coverage.count(Counter.DATABASES_QUARANTINED);
+    }
+
+    /** Restarts the node right after it commits the wrong result, so that only the database knows that hash. */
+    private void restartBeforeReport(Replica victim) {
+        List<String> journal = cluster.get(victim.store.id()).journal();
+        beforeCommit = () -> {
+            if (journal.contains(LifecycleCluster.COUNT)) {
+                beforeCommit = () -> {};
+                cluster.world().in(0, () -> start(victim));
+            }
+        };
+    }
+
+    private boolean isQuarantined(int id) {
+        return cluster.finish(cluster.get(id).node().read(ReadPolicy.LOCAL, () -> false))
+                .exceptionally(failure -> Ledger.raftException(failure).orElseThrow() instanceof StateDivergedException)
+                .join();
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new Violation("P4", otherwise);
+        }
+    }
+
+    private Replica newReplica(LifecycleCluster.Store store) {
+        return new Replica(store, new SimulatedDatabase(draws));
+    }
+
+    private void start(Replica replica) {
+        start(replica, NodeParts.Options.DEFAULT);
+    }
+
+    private void start(Replica replica, NodeParts.Options options) {
+        UnaryOperator<StateMachine> durable = journal -> {
+            SimulatedDatabase.Connection connection = replica.database.connect(journal, step -> beforeCommit.run());
+            return new HostedMachine(journal, () -> {}, Optional.of(connection), Optional.empty(), coverage).batched();
+        };
+        cluster.start(replica.store, SupportedLevels.DEFAULT, durable, options);
+    }
+}

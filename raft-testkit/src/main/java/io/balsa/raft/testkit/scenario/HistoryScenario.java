@@ -1,0 +1,112 @@
+package io.balsa.raft.testkit.scenario;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import java.util.List;
+
+/**
+ * Two histories with the same name, ids and addresses meet. They must not merge (H1), and rival first leaders must not split a new
+ * cluster (H2).
+ */
+public final class HistoryScenario {
+
+    private final LifecycleCluster cluster;
+    private final Draws draws;
+
+    public HistoryScenario(LifecycleCluster cluster, Draws draws) {
+        this.cluster = cluster;
+        this.draws = draws;
+    }
+
+    public void run(Coverage coverage) {
+        List<LifecycleCluster.Store> foreign = draws.chance(0.25) ? forcedApart() : bootstrappedTwice();
+        cluster.start(foreign.get(0), SupportedLevels.DEFAULT);
+        for (int round = 0; round < 2; round++) {
+            cluster.write("own " + round, 1, 2);
+            cluster.pass(draws.between(0, LifecycleCluster.SECOND));
+            requireSeparate();
+            cluster.restart(1 + draws.nextInt(3));
+        }
+        cluster.await("a health problem on node 3", () -> {
+            requireSeparate();
+            return cluster.get(3).node().health().has(RaftHealth.Kind.FOREIGN_HISTORY);
+        });
+        cluster.killAll();
+        foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
+        cluster.write(
+                "foreign again",
+                foreign.stream().mapToInt(LifecycleCluster.Store::id).toArray());
+        List<String> kept = cluster.get(3).journal();
+        if (!kept.contains("foreign") || kept.contains("own")) {
+            throw new Violation("H1", "the refused node's data changed to " + kept);
+        }
+        coverage.count(Counter.FOREIGN_HISTORIES_REFUSED);
+    }
+
+    /** Leaves the second cluster running, and returns the stores of the first, node 3's first. */
+    private List<LifecycleCluster.Store> bootstrappedTwice() {
+        List<LifecycleCluster.Store> foreign = draws.nextBoolean()
+                ? List.of(cluster.newStore(3, 3))
+                : List.of(cluster.newStore(3, 1, 2, 3), cluster.newStore(2, 1, 2, 3));
+        foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
+        cluster.write(
+                "foreign", foreign.stream().mapToInt(LifecycleCluster.Store::id).toArray());
+        cluster.pass(draws.nextInt(2) * LifecycleCluster.SECOND);
+        cluster.killAll();
+        bootstrapWithRivals();
+        cluster.write("own", 1, 2, 3);
+        return foreign;
+    }
+
+    /** Node 3 is forced to go on alone although the others survive. */
+    private List<LifecycleCluster.Store> forcedApart() {
+        bootstrapWithRivals();
+        cluster.write("shared", 1, 2, 3);
+        LifecycleCluster.Store store = cluster.get(3).store();
+        cluster.kill(3);
+        cluster.write("own", 1, 2);
+        OfflineStore.on(store.disk()).forceMembership(Membership.ofVoters(List.of(LifecycleCluster.member(3))));
+        cluster.start(store, SupportedLevels.DEFAULT);
+        cluster.write("foreign", 3);
+        return List.of(store);
+    }
+
+    /** First leaders lose their followers before their choice of an id can commit. */
+    private void bootstrapWithRivals() {
+        for (int id = 1; id <= 3; id++) {
+            cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
+        }
+        for (int left = draws.nextInt(3); left > 0; left--) {
+            LifecycleCluster.Instance leader = cluster.awaitLeader(1, 2, 3);
+            List<LifecycleCluster.Store> others = cluster.all().stream()
+                    .map(LifecycleCluster.Instance::store)
+                    .filter(store -> store.id() != leader.store().id())
+                    .toList();
+            others.forEach(store -> cluster.kill(store.id()));
+            var unused = leader.node().propose(new byte[] {'?'});
+            cluster.pass(50 * LifecycleCluster.MILLISECOND);
+            cluster.killAll();
+            others.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
+            cluster.awaitLeader(others.get(0).id(), others.get(1).id());
+            cluster.start(leader.store(), SupportedLevels.DEFAULT);
+        }
+    }
+
+    private void requireSeparate() {
+        for (LifecycleCluster.Instance instance : cluster.all()) {
+            String alien = instance.store().id() == 3 ? "own" : "foreign";
+            if (instance.end().isDone() || instance.journal().stream().anyMatch(line -> line.startsWith(alien))) {
+                throw new Violation(
+                        "H1",
+                        "another history reached node " + instance.store().id() + ": " + instance.journal() + ", "
+                                + instance.node().health());
+            }
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package io.balsa.raft.testkit.scenario;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.PipelineConfig;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.SimulatedDisk;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.SeededDecisions;
+import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.Trace;
+import io.balsa.raft.testkit.world.World;
+import io.balsa.raft.testkit.world.WorldScheduler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Real nodes on virtual time whose disks and supported levels a scenario swaps freely. Unlike {@code ClusterRun} it does not assume
+ * that all nodes share one history.
+ */
+public final class LifecycleCluster {
+
+    static final long MILLISECOND = 1_000_000L;
+    static final long SECOND = 1_000 * MILLISECOND;
+
+    /** The only command with a result: the length of the journal. */
+    static final String COUNT = "count";
+
+    private static final int NODES = 4;
+    private static final long PATIENCE_NANOS = 120 * SECOND;
+
+    /** A data directory, and the initial members that its node is started with. */
+    record Store(int id, SimulatedDisk disk, Membership initial) {}
+
+    /** A running node; the journal lists the commands and level changes that it has applied. */
+    record Instance(
+            Store store,
+            SupportedLevels levels,
+            NodeRuntime node,
+            WorldScheduler agents,
+            List<String> journal,
+            CompletableFuture<Void> end) {}
+
+    private final Draws draws;
+    private final World world;
+    private final SimulatedNetwork network;
+    private final RaftConfig.Builder config;
+    private final SortedMap<Integer, Instance> running = new TreeMap<>();
+
+    public LifecycleCluster(long seed, Optional<Trace> trace) {
+        draws = Draws.stream(seed, "lifecycle cluster");
+        world = new World(Draws.stream(seed, "lifecycle ties"), trace);
+        NetworkProfile networkProfile =
+                new NetworkProfile(100_000, 20 * MILLISECOND, draws.nextBoolean(), draws.nextInt(2) * 0.05, 0.02, 0, 0);
+        network = new SimulatedNetwork(
+                world, new SeededDecisions(Plan.of(seed).with(networkProfile)), networkProfile, NODES, new Tracer());
+        config = RaftConfig.builder()
+                .memoryBudget(Plan.MEMORY_BUDGET)
+                .preVote(draws.chance(0.7))
+                .catchUpTimeout(Duration.ofSeconds(3))
+                .pipelining(new PipelineConfig(4, 1 + draws.nextInt(8)))
+                .snapshots(SnapshotConfig.builder()
+                        .everyEntries(draws.nextInt(2) * 3L)
+                        .trailingEntries(0)
+                        .build());
+    }
+
+    World world() {
+        return world;
+    }
+
+    SimulatedNetwork network() {
+        return network;
+    }
+
+    /** The settings of the nodes that start from now on. */
+    RaftConfig.Builder config() {
+        return config;
+    }
+
+    /** An empty store. Its node joins unless it is among the initial members. */
+    Store newStore(int id, int... initial) {
+        List<Member> members =
+                Arrays.stream(initial).mapToObj(LifecycleCluster::member).toList();
+        return new Store(id, new SimulatedDisk("disk " + id, SimulatedDisk.Faults.NONE), Membership.ofVoters(members));
+    }
+
+    static Member member(int id) {
+        return Member.of(id, SimulatedNetwork.address(id, 0));
+    }
+
+    /** Starts a node on this store, after killing any that runs under its id. */
+    void start(Store store, SupportedLevels levels) {
+        start(store, levels, UnaryOperator.identity(), NodeParts.Options.DEFAULT);
+    }
+
+    /** The same, with a wrapper around the journal's state machine. */
+    void start(Store store, SupportedLevels levels, UnaryOperator<StateMachine> wrapper, NodeParts.Options options) {
+        kill(store.id);
+        world.log("operator", () -> "starts node " + store.id + " with " + levels);
+        List<String> journal = new ArrayList<>();
+        WorldScheduler agents = new WorldScheduler(world, new Machine());
+        FileStorage storage = FileStorage.builder(store.disk)
+                .segmentBytes(4 << 10)
+                .scrubBytesPerSecond(0)
+                .build();
+        NodeParts parts = new NodeParts(
+                "simulated",
+                NodeId.of(store.id),
+                store.initial,
+                wrapper.apply(new Journal(journal)),
+                storage,
+                network.transport(),
+                config.build(),
+                Runnable::run,
+                new EventEmitter(NodeId.of(store.id)),
+                options);
+        NodeRuntime node =
+                new NodeRuntime(parts, new Seams(world::nowNanos, new Draws(draws.nextLong()), agents), levels);
+        node.start();
+        running.put(store.id, new Instance(store, levels, node, agents, journal, node.terminated()));
+    }
+
+    void restart(int id) {
+        start(get(id).store, get(id).levels);
+    }
+
+    void kill(int id) {
+        Instance instance = running.remove(id);
+        if (instance != null) {
+            world.log("operator", () -> "kills node " + id);
+            instance.agents.kill();
+            network.disconnect(id);
+            instance.store.disk.crash(SimulatedDisk.Crash.LOSE_ALL, draws);
+        }
+    }
+
+    /** Kills every node and waits until no frame is in flight. */
+    void killAll() {
+        List.copyOf(running.keySet()).forEach(this::kill);
+        pass(PATIENCE_NANOS);
+    }
+
+    Instance get(int id) {
+        return Objects.requireNonNull(running.get(id), "not running");
+    }
+
+    List<Instance> all() {
+        return List.copyOf(running.values());
+    }
+
+    Instance awaitLeader(int... among) {
+        Supplier<Optional<Instance>> leader = () -> Arrays.stream(among)
+                .mapToObj(this::get)
+                .filter(instance ->
+                        !instance.end.isDone() && instance.node.status().isLeader())
+                .findFirst();
+        await("a leader among " + Arrays.toString(among), () -> leader.get().isPresent());
+        return leader.get().orElseThrow();
+    }
+
+    /** Repeats a request to the leader among these nodes until it succeeds. */
+    <T> T insist(Function<RaftNode, CompletableFuture<T>> request, int... among) {
+        for (long end = world.nowNanos() + PATIENCE_NANOS; ; pass(200 * MILLISECOND)) {
+            CompletableFuture<T> result = finish(request.apply(awaitLeader(among).node));
+            if (!result.isCompletedExceptionally()) {
+                return result.join();
+            }
+            if (world.nowNanos() > end) {
+                throw new Violation("H2", "a request keeps failing: " + result);
+            }
+        }
+    }
+
+    <T> CompletableFuture<T> finish(CompletableFuture<T> future) {
+        await("the end of a request", future::isDone);
+        return future;
+    }
+
+    /** Commits a command, and waits until all these nodes have applied and stored it. */
+    void write(String command, int... among) {
+        insist(node -> node.propose(command.getBytes(StandardCharsets.UTF_8)), among);
+        await(
+                command + " on " + Arrays.toString(among),
+                () -> Arrays.stream(among).allMatch(id -> get(id).journal.contains(command)));
+        pass(5 * MILLISECOND);
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        for (long end = world.nowNanos() + PATIENCE_NANOS; !condition.getAsBoolean(); pass(10 * MILLISECOND)) {
+            if (world.nowNanos() > end) {
+                throw new Violation(
+                        "H2",
+                        "timed out waiting for " + what + ": "
+                                + all().stream()
+                                        .map(each -> each.node.health() + " " + each.end)
+                                        .toList());
+            }
+        }
+    }
+
+    void pass(long nanos) {
+        long end = world.in(nanos, () -> {}).timeNanos();
+        while (world.isDueBy(end)) {
+            world.step();
+        }
+    }
+
+    private record Journal(List<String> lines) implements StateMachine {
+        @Override
+        public byte[] apply(Command command) {
+            lines.add(new String(command.data(), StandardCharsets.UTF_8));
+            return lines.get(lines.size() - 1).equals(COUNT) ? new byte[] {(byte) lines.size()} : new byte[0];
+        }
+
+        @Override
+        public void levelChanged(int from, int to) {
+            lines.add("level " + from + " to " + to);
+        }
+
+        @Override
+        public Optional<SnapshotWriter> snapshot() {
+            byte[] bytes = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+            return Optional.of(out -> out.write(bytes));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            lines.clear();
+            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(lines::add);
+        }
+    }
+
+    private final class Machine implements WorldScheduler.Host {
+        @Override
+        public long cycleNanos(Agent agent) {
+            return draws.between(1_000, 2 * MILLISECOND);
+        }
+
+        @Override
+        public long frozenUntilNanos() {
+            return 0;
+        }
+
+        @Override
+        public long worldNanos(long nanos) {
+            return nanos;
+        }
+
+        @Override
+        public void onLate(Agent agent, long nanos) {}
+    }
+
+    private final class Tracer implements SimulatedNetwork.Watcher {
+        @Override
+        public void onDelivered(Message message, int link, long sentNumber) {
+            world.log(Trace.MessageEvent.DELIVERED, message);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.balsa.raft.testkit.scenario;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import java.util.List;
+
+/**
+ * Nodes 2 and 3 lose their disks and start again with the initial membership. They must not bootstrap over node 1's data (H3), and
+ * the documented recovery must bring that data back.
+ */
+public final class LostMajorityScenario {
+
+    private static final long STEP_NANOS = 100 * LifecycleCluster.MILLISECOND;
+    private static final int STEPS = 80;
+
+    private final LifecycleCluster cluster;
+    private final Draws draws;
+
+    public LostMajorityScenario(LifecycleCluster cluster, Draws draws) {
+        this.cluster = cluster;
+        this.draws = draws;
+    }
+
+    public void run(Coverage coverage) {
+        for (int id = 1; id <= 3; id++) {
+            cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
+        }
+        cluster.write("kept", 1, 2, 3);
+        LifecycleCluster.Store survivor = cluster.get(1).store();
+        cluster.killAll();
+        cluster.start(survivor, SupportedLevels.DEFAULT);
+        for (int id = 2; id <= 3; id++) {
+            cluster.pass(draws.nextInt(2) * draws.between(0, 3 * LifecycleCluster.SECOND));
+            cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
+        }
+        requireNoNewHistory();
+        cluster.await(
+                "a report of the refusal",
+                () -> cluster.all().stream()
+                                .anyMatch(instance -> instance.node().health().has(RaftHealth.Kind.CANNOT_VOTE))
+                        || cluster.get(1).node().status().isLeader());
+        recover(survivor);
+        coverage.count(Counter.SECOND_BOOTSTRAPS_REFUSED);
+    }
+
+    /** Node 1 may win if the voters' stores were never recorded; it then passes its data on. */
+    private void requireNoNewHistory() {
+        for (int step = 0; step < STEPS; step++) {
+            cluster.pass(STEP_NANOS);
+            for (int id = 2; id <= 3; id++) {
+                LifecycleCluster.Instance wiped = cluster.get(id);
+                if (wiped.node().status().isLeader()
+                        && wiped.node().historyId().isPresent()
+                        && !wiped.node()
+                                .historyId()
+                                .equals(cluster.get(1).node().historyId())) {
+                    throw new Violation("H3", "node " + id + " bootstrapped the group again, although node 1 runs");
+                }
+            }
+        }
+    }
+
+    private void recover(LifecycleCluster.Store survivor) {
+        cluster.killAll();
+        OfflineStore.on(survivor.disk()).forceMembership(Membership.ofVoters(List.of(LifecycleCluster.member(1))));
+        cluster.start(survivor, SupportedLevels.DEFAULT);
+        cluster.write("recovered", 1);
+        if (!cluster.get(1).journal().contains("kept")) {
+            throw new Violation(
+                    "H3", "the survivor's data changed to " + cluster.get(1).journal());
+        }
+    }
+}

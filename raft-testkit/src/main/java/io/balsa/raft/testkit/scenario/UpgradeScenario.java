@@ -1,0 +1,112 @@
+package io.balsa.raft.testkit.scenario;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Activations race upgrades, downgrades, elections and a join. A level is activated only if every member supported it (F1), all nodes
+ * change level at the same entry and none runs beyond its range (F2), and the cluster ends up whole (H2).
+ */
+public final class UpgradeScenario {
+
+    private static final Levels TARGET = new Levels(Levels.LATEST_LIBRARY, 2);
+    private static final SupportedLevels UPGRADED = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2);
+    private static final String CHANGE = "level 1 to 2";
+
+    private final LifecycleCluster cluster;
+    private final Draws draws;
+    private final SupportedLevels old;
+    private final Set<Integer> everUpgraded = new TreeSet<>();
+    private List<String> longest = List.of();
+
+    public UpgradeScenario(LifecycleCluster cluster, Draws draws) {
+        this.cluster = cluster;
+        this.draws = draws;
+        old = new SupportedLevels(1 + draws.nextInt(Levels.LATEST_LIBRARY), 1, 1);
+    }
+
+    public void run(Coverage coverage) {
+        for (int id = 1; id <= 4; id++) {
+            cluster.start(cluster.newStore(id, 1, 2, 3), old);
+        }
+        cluster.write("before", 1, 2, 3);
+        for (int step = 0; step < 12; step++) {
+            request(step);
+            cluster.pass(draws.logUniform(LifecycleCluster.MILLISECOND, LifecycleCluster.SECOND));
+            check();
+            replace(1 + draws.nextInt(4), draws.chance(0.85) ? UPGRADED : old);
+            cluster.pass(draws.between(0, LifecycleCluster.SECOND / 2));
+        }
+        for (int id = 1; id <= 4; id++) {
+            replace(id, UPGRADED);
+        }
+        cluster.insist(node -> node.features().activate(TARGET), 1, 2, 3);
+        cluster.insist(UpgradeScenario::addLearner, 1, 2, 3);
+        cluster.pass(draws.between(0, 200 * LifecycleCluster.MILLISECOND));
+        cluster.restart(4);
+        cluster.write("after", 1, 2, 3, 4);
+        check();
+        if (Collections.frequency(longest, CHANGE) != 1) {
+            throw new Violation("F2", "the level must change exactly once: " + longest);
+        }
+        coverage.count(Counter.LEVELS_ACTIVATED);
+    }
+
+    private void request(int step) {
+        for (LifecycleCluster.Instance instance : cluster.all()) {
+            var unusedActivation = instance.node().features().activate(TARGET);
+            var unusedCommand = instance.node().propose(("step " + step).getBytes(StandardCharsets.UTF_8));
+            if (draws.chance(0.1)) {
+                var unusedChange = addLearner(instance.node());
+            }
+        }
+    }
+
+    private static CompletableFuture<Void> addLearner(RaftNode node) {
+        return node.status().membership().contains(NodeId.of(4))
+                ? node.propose(new byte[] {'.'}).thenAccept(committed -> {})
+                : node.membership()
+                        .addLearner(4, LifecycleCluster.member(4).address())
+                        .thenAccept(added -> {});
+    }
+
+    private void replace(int id, SupportedLevels levels) {
+        if (levels.includes(TARGET)) {
+            everUpgraded.add(id);
+        }
+        cluster.start(cluster.get(id).store(), levels);
+    }
+
+    private void check() {
+        for (LifecycleCluster.Instance instance : cluster.all()) {
+            List<String> journal = List.copyOf(instance.journal());
+            int shared = Math.min(journal.size(), longest.size());
+            boolean supports = instance.levels().includes(TARGET);
+            if (journal.contains(CHANGE) && !everUpgraded.containsAll(List.of(1, 2, 3))) {
+                throw new Violation("F1", "activated although only nodes " + everUpgraded + " were ever upgraded");
+            }
+            if (!journal.subList(0, shared).equals(longest.subList(0, shared))
+                    || (!supports && journal.contains(CHANGE))) {
+                throw new Violation(
+                        "F2", "a node with " + instance.levels() + " applied " + journal + ", and another " + longest);
+            }
+            if (supports && instance.end().isDone()) {
+                throw new Violation(
+                        "F2", "an upgraded node stopped: " + instance.node().health());
+            }
+            longest = journal.size() > longest.size() ? journal : longest;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.balsa.raft.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.world.RunResult;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@DisplayName("A simulated cluster")
+class ClusterRunTest {
+
+    private static final int RUNS = 3;
+
+    @Test
+    @DisplayName("repeats its run for the same seed")
+    void isDeterministic() {
+        for (long seed = 1; seed <= 5; seed++) {
+            RunResult first = new ClusterRun(seed).run();
+            RunResult second = new ClusterRun(seed).run();
+
+            assertThat(second.hash()).as("seed %d", seed).isEqualTo(first.hash());
+        }
+    }
+
+    @Test
+    @DisplayName("gives the same run however often its servers are compared")
+    void isTheSameInSteps() {
+        for (long seed = 1; seed <= 5; seed++) {
+            RunResult fast = new ClusterRun(seed).run();
+            RunResult inSteps = new ClusterRun(seed).inSteps().run();
+
+            assertThat(inSteps.violation()).as("seed %d", seed).isEmpty();
+            assertThat(inSteps.hash()).as("seed %d", seed).isEqualTo(fast.hash());
+        }
+    }
+
+    @Test
+    @DisplayName("loses no work and keeps its first leader when there are no faults")
+    void isStableWithoutFaults() {
+        // A leader dies at the end, so a follower that forwarded a command to it cannot know the
+        // outcome.
+        List<Plan> plans = LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> Plan.of(seed, 5)
+                        .with(NetworkProfile.FAIR)
+                        .with(Set.of())
+                        .with(OperatorProfile.NONE))
+                .filter(plan -> !plan.config().forwardProposals())
+                .limit(5)
+                .toList();
+        for (Plan plan : plans) {
+            RunResult result = new ClusterRun(plan).run();
+
+            assertThat(result.violation()).as("seed %d", plan.seed()).isEmpty();
+            assertThat(result.coverage().of(Counter.OPERATIONS_UNKNOWN))
+                    .as("seed %d", plan.seed())
+                    .isZero();
+            assertThat(result.scheduledFaults()).isZero();
+            assertThat(result.committed()).isGreaterThan(100);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(Fault.class)
+    @DisplayName("survives every kind of fault, one at a time")
+    void standsEachFault(Fault fault) {
+        Coverage coverage = new Coverage();
+        int scheduledFaults = 0;
+        for (long seed = 1; seed <= RUNS; seed++) {
+            Plan plan = Plan.of(seed, 5).with(EnumSet.of(fault));
+
+            RunResult result = new ClusterRun(plan).run();
+
+            assertThat(result.violation()).as("seed %d", seed).isEmpty();
+            coverage.add(result.coverage());
+            scheduledFaults += result.scheduledFaults();
+        }
+        assertThat(scheduledFaults).isPositive();
+        assertThat(coverage.of(Counter.LIVENESS_RUN)).isEqualTo(RUNS);
+    }
+}

@@ -1,0 +1,99 @@
+package io.balsa.raft.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.plan.ActionKind;
+import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.NetworkProfile;
+import io.balsa.raft.testkit.plan.OperatorProfile;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.world.RunResult;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@DisplayName("The operator of a simulated cluster")
+class OperatorTest {
+
+    private static final int RUNS = 3;
+    private static final long OFTEN = 300_000_000L;
+
+    private static Coverage runs(Set<Fault> faults, Set<ActionKind> acts) {
+        Coverage coverage = new Coverage();
+        for (long seed = 1; seed <= RUNS; seed++) {
+            Plan plan =
+                    Plan.of(seed, 3).with(NetworkProfile.FAIR).with(faults).with(new OperatorProfile(2, acts, OFTEN));
+
+            RunResult result = new ClusterRun(plan).run();
+
+            assertThat(result.violation()).as("seed %d", seed).isEmpty();
+            coverage.add(result.coverage());
+        }
+        assertThat(coverage.of(Counter.LIVENESS_INCONCLUSIVE)).isZero();
+        return coverage;
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @EnumSource(ActionKind.class)
+    @DisplayName("violates nothing with any kind of action when there are no faults")
+    void breaksNothing(ActionKind act) {
+        Coverage coverage = runs(Set.of(), EnumSet.of(act));
+
+        assertThat(coverage.of(Counter.LIVENESS_RUN)).isEqualTo(RUNS);
+    }
+
+    @ParameterizedTest(name = "{0} together with {1}: {2}")
+    @CsvSource({
+        "ADD_LEARNER, REMOVE, SIMPLE_CHANGES",
+        "ADD_LEARNER, PROMOTE, LEARNERS_PROMOTED",
+        "ADD_VOTER, DEMOTE, VOTERS_DEMOTED",
+        "ADD_VOTER, REMOVE, LEADERS_REMOVED",
+        "REPLACE, MOVE, JOINT_LEFT",
+        "SEVERAL, PRIORITIZE, JOINT_ENTERED",
+        "TRANSFER, SWITCH_SETTINGS, TRANSFERS",
+        "SNAPSHOT, EXPORT, SNAPSHOTS_TAKEN",
+    })
+    @DisplayName("performs the actions that it requests")
+    void doesWhatItSays(ActionKind one, ActionKind other, Counter seen) {
+        assertThat(runs(Set.of(), EnumSet.of(one, other)).of(seen)).isPositive();
+    }
+
+    @Test
+    @DisplayName("has every illegal request refused without effect")
+    void isRefused() {
+        Coverage coverage = runs(Set.of(), EnumSet.of(ActionKind.ILLEGAL));
+
+        assertThat(coverage.of(Counter.TRANSFERS)).isZero();
+    }
+
+    @Test
+    @DisplayName("works while disks are wiped, and the wiped servers are readmitted")
+    void wipes() {
+        Coverage coverage = runs(EnumSet.of(Fault.WIPE), EnumSet.of(ActionKind.ADD_VOTER));
+
+        assertThat(coverage.of(Counter.LEARNERS_PROMOTED)).isPositive();
+    }
+
+    @Test
+    @DisplayName("repeats its run, event by event")
+    void isDeterministic() {
+        for (long seed = 1; seed <= RUNS; seed++) {
+            Plan plan = Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), OFTEN));
+
+            RunResult first = new ClusterRun(plan).run();
+
+            assertThat(new ClusterRun(plan).run().hash()).as("seed %d", seed).isEqualTo(first.hash());
+            assertThat(new ClusterRun(plan).inSteps().run().hash())
+                    .as("seed %d, in steps", seed)
+                    .isEqualTo(first.hash());
+        }
+    }
+}

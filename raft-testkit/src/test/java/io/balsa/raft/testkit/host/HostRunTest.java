@@ -1,0 +1,33 @@
+package io.balsa.raft.testkit.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.testkit.coverage.HostCounter;
+import io.balsa.raft.testkit.sweep.Failure;
+import io.balsa.raft.testkit.sweep.Sweep;
+import io.balsa.raft.testkit.sweep.SweepResult;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+final class HostRunTest {
+
+    @Test
+    @DisplayName("multi-group hosts pass fixed seeds, and a seed repeats its run")
+    void fixedSeeds() {
+        SweepResult result = new Sweep(new Sweep.Request(1, 8, 2), HostRun::run, new Sweep.Listener() {}).run();
+
+        assertThat(result.failures()).extracting(Failure::violation).isEmpty();
+        assertThat(result.coverage().of(HostCounter.IDLE_FAILOVERS)).isPositive();
+    }
+
+    @Tag("soak")
+    @Test
+    @DisplayName("multi-group hosts reach their coverage floors")
+    void floors() {
+        SweepResult result = new Sweep(new Sweep.Request(1, 500, 2), HostRun::run, new Sweep.Listener() {}).run();
+
+        assertThat(result.failures()).isEmpty();
+        assertThat(result.shortfalls()).isEmpty();
+    }
+}
