@@ -2,13 +2,14 @@ package io.balsa.raft.remote.admin;
 
 import io.balsa.raft.remote.http.Exchange;
 import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.remote.http.Router;
 import java.net.URI;
 import java.util.regex.Pattern;
 
 /** A same-origin check against cross-site request forgery. */
 public final class OwnOrigin {
 
-    /** Addresses, not names: the owner of a name can let it lead here, and his page would then be of our origin. */
+    /** Excludes DNS names: a name can be rebound to this server, which would give its pages this server's origin. */
     private static final Pattern ADDRESS = Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-fA-F:.]+]");
 
     private OwnOrigin() {}
@@ -21,8 +22,8 @@ public final class OwnOrigin {
     }
 
     /**
-     * Whether the request came from a page of this server, called by its address. Browsers say for each POST where it comes from; and a
-     * body of this type they send nowhere else without asking there first.
+     * Whether a page of this server, loaded by IP address or as localhost, sent the request. Browsers send {@code Origin} with every
+     * POST, and send JSON to another origin only after a preflight request.
      */
     public static boolean isOrigin(Exchange exchange) {
         return first(exchange, "Content-Type").startsWith("application/json") && originIsOwnAddress(exchange);
@@ -31,13 +32,12 @@ public final class OwnOrigin {
     /**
      * Whether a browser sent the request for a page of another origin. Other clients send neither header. Browsers send
      * {@code Sec-Fetch-Site} only to HTTPS and loopback URLs; it stays right behind a proxy that rewrites {@code Host}.
+     * Without that header this check is stricter than the router's, because it cannot rely on credentials to stop DNS rebinding.
      */
     private static boolean isCrossOrigin(Exchange exchange) {
-        String site = first(exchange, "Sec-Fetch-Site");
-        if (!site.isEmpty()) {
-            return !site.equals("same-origin") && !site.equals("none");
-        }
-        return !first(exchange, "Origin").isEmpty() && !originIsOwnAddress(exchange);
+        return first(exchange, "Sec-Fetch-Site").isEmpty()
+                ? !first(exchange, "Origin").isEmpty() && !originIsOwnAddress(exchange)
+                : Router.isCrossOrigin(exchange);
     }
 
     private static boolean originIsOwnAddress(Exchange exchange) {

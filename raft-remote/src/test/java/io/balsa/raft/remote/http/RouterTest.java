@@ -3,7 +3,9 @@ package io.balsa.raft.remote.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.balsa.raft.remote.admin.OwnOrigin;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +27,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RouterTest {
 
@@ -70,6 +74,27 @@ class RouterTest {
                 .isEqualTo(403);
         assertThat(new Fake().with("Origin", "http://page.example").send(OPEN)).isEqualTo(403);
         assertThat(new Fake().with("Host", "page.example:80").send(OPEN)).isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:1, , , false, false",
+        "127.0.0.1:1, http://127.0.0.1:1, , false, false",
+        "127.0.0.1:1, https://127.0.0.1:1, , true, true",
+        "127.0.0.1:1, http://127.0.0.1:1, same-site, true, true",
+        "127.0.0.1:1, https://proxy.example, same-origin, false, false",
+        "127.0.0.1:1, , none, false, false",
+        "name.example, http://name.example, , false, true",
+        "127.0.0.1:1, '', , true, false",
+        "127.0.0.1:1, , '', true, false"
+    })
+    void theOriginChecksDifferOnlyForDnsNamesAndEmptyHeaders(
+            String host, String origin, String site, boolean routerRefuses, boolean ownOriginRefuses) {
+        Fake request = new Fake().with("Host", host).with("Origin", origin).with("Sec-Fetch-Site", site);
+
+        assertThat(Router.isCrossOrigin(request)).isEqualTo(routerRefuses);
+        assertThat(catchThrowable(() -> OwnOrigin.refuseCrossOrigin(request)) instanceof HttpProblem)
+                .isEqualTo(ownOriginRefuses);
     }
 
     @Test
