@@ -1,27 +1,34 @@
 package io.balsa.raft.examples.advanced;
 
-import static io.balsa.raft.examples.advanced.Cluster.until;
+import static io.balsa.raft.examples.cluster.Cluster.until;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionRetry;
+import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventType;
-import io.balsa.raft.examples.advanced.Cluster.Server;
+import io.balsa.raft.examples.cluster.Cluster;
+import io.balsa.raft.examples.cluster.Cluster.Server;
+import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -30,15 +37,22 @@ final class AdvancedFeatures {
 
     private static final int COMMANDS = 1000;
 
-    private final Cluster cluster;
+    private final Cluster<Total> cluster;
+    private final LocalNetwork network;
+    private final Set<EventType> events = new ConcurrentSkipListSet<>();
 
-    private AdvancedFeatures(Cluster cluster) {
+    private AdvancedFeatures(Cluster<Total> cluster, LocalNetwork network) {
         this.cluster = cluster;
+        this.network = network;
     }
 
     public static void main(String[] args) throws Exception {
-        try (Cluster cluster = new Cluster()) {
-            AdvancedFeatures features = new AdvancedFeatures(cluster);
+        try (LocalNetwork network = new LocalNetwork(1);
+                Cluster<Total> cluster = new Cluster<>()) {
+            AdvancedFeatures features = new AdvancedFeatures(cluster, network);
+            for (long id = 1; id <= 3; id++) {
+                features.start(id, RaftNode.builder());
+            }
             features.batching();
             features.reads();
             features.preVote();
@@ -52,7 +66,25 @@ final class AdvancedFeatures {
         }
     }
 
-    /** Whoever proposes need not wait for one command before the next: what waits at the same time is written and sent together. */
+    private Server<Total> start(long id, RaftNode.Builder builder) {
+        builder.cluster("advanced")
+                .id(id)
+                .member(1, "server-1")
+                .member(2, "server-2")
+                .member(3, "server-3")
+                .storage(new MemoryStorage())
+                .transport(network.transport())
+                .config(RaftConfig.builder()
+                        .leaseReads(true)
+                        .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
+                        .build());
+        Server<Total> server = cluster.add(builder, new Total());
+        server.node().events().subscribe(EventLevel.INFO, 1000, event -> events.add(event.type()));
+        server.node().start();
+        return server;
+    }
+
+    /** A caller need not wait for one command before it proposes the next. Pending commands are written and sent together. */
     private void batching() throws InterruptedException, ExecutionException {
         RaftNode leader = cluster.leader().node();
         List<CompletableFuture<Applied>> answers = new ArrayList<>();
@@ -67,12 +99,12 @@ final class AdvancedFeatures {
     }
 
     private void reads() throws InterruptedException, ExecutionException {
-        Server follower = cluster.follower();
+        Server<Total> follower = cluster.follower();
         long confirmed = follower.node()
                 .read(ReadPolicy.LINEARIZABLE, follower.state()::total)
                 .get();
         show("ReadIndex", confirmed == COMMANDS, "a follower waited for the leader's read index and read " + confirmed);
-        Server leader = cluster.leader();
+        Server<Total> leader = cluster.leader();
         long leased =
                 leader.node().read(ReadPolicy.LEASE, leader.state()::total).get();
         show("lease read", leased == COMMANDS, "the leader read " + leased + " without contacting a quorum");
@@ -80,12 +112,12 @@ final class AdvancedFeatures {
 
     /** Without PreVote it would have a higher term when it comes back, and depose the leader by that. */
     private void preVote() {
-        Server leader = cluster.leader();
+        Server<Total> leader = cluster.leader();
         long term = leader.node().status().term();
-        Server lonely = cluster.follower();
-        cluster.cutOff(lonely);
+        Server<Total> lonely = cluster.follower();
+        network.partition(Set.of(lonely.id()));
         until("the follower starts a pre-vote", () -> lonely.node().status().role() == RaftRole.PRE_CANDIDATE);
-        cluster.heal();
+        network.heal();
         until("the follower rejoins", () -> lonely.node().status().role() == RaftRole.FOLLOWER);
         boolean undisturbed =
                 leader.node().status().isLeader() && leader.node().status().term() == term;
@@ -93,11 +125,11 @@ final class AdvancedFeatures {
     }
 
     private void checkQuorum() {
-        Server old = cluster.leader();
-        cluster.cutOff(old);
+        Server<Total> old = cluster.leader();
+        network.partition(Set.of(old.id()));
         until("the leader steps down", () -> !old.node().status().isLeader());
-        Server next = cluster.leader();
-        cluster.heal();
+        Server<Total> next = cluster.leader();
+        network.heal();
         show("CheckQuorum", !next.equals(old), old + " was partitioned and stepped down; " + next + " leads");
     }
 
@@ -110,7 +142,7 @@ final class AdvancedFeatures {
     /** The log begins behind the snapshot now, so a new server gets that first. It has no vote, so it cannot hold up anybody meanwhile. */
     private void learner() throws InterruptedException, ExecutionException {
         RaftNode leader = cluster.leader().node();
-        Server fourth = cluster.join(4);
+        Server<Total> fourth = start(4, RaftNode.builder().join());
         Membership before = leader.membership().addLearner(4, "server-4").get();
         long total = fourth.node()
                 .read(ReadPolicy.LOCAL, leader.status().appliedIndex(), fourth.state()::total)
@@ -134,7 +166,7 @@ final class AdvancedFeatures {
     }
 
     private void removal() throws InterruptedException, ExecutionException {
-        Server leaving = cluster.follower();
+        Server<Total> leaving = cluster.follower();
         Membership left = remove(leaving.id());
         cluster.stop(leaving);
         show(
@@ -170,7 +202,7 @@ final class AdvancedFeatures {
                         : CompletableFuture.completedFuture(answer));
         session.moveTo(flaky);
         Applied applied = session.propose(Total.add(1)).get();
-        Server server = cluster.leader();
+        Server<Total> server = cluster.leader();
         long total = server.node()
                 .read(ReadPolicy.LINEARIZABLE, server.state()::total)
                 .get();
@@ -183,8 +215,8 @@ final class AdvancedFeatures {
     private void events() {
         Set<EventType> expected = Set.of(
                 EventType.LEADER_ELECTED, EventType.SNAPSHOT_CREATED, EventType.MEMBER_ADDED, EventType.MEMBER_REMOVED);
-        until("all events arrive", () -> cluster.events().containsAll(expected));
-        show("events", true, "a listener received " + cluster.events());
+        until("all events arrive", () -> events.containsAll(expected));
+        show("events", true, "a listener received " + events);
     }
 
     private static void show(String feature, boolean holds, String sentence) {

@@ -1,96 +1,92 @@
 package io.balsa.raft.examples.cluster;
 
-import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.transport.http.HttpTransport;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Collection;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.cluster.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/** Three servers in this process, connected over HTTP. Not thread-safe. */
-final class Cluster implements AutoCloseable {
+/**
+ * The servers of an example, all in this process. Not thread-safe.
+ *
+ * @param <S> the state machine
+ */
+public final class Cluster<S extends StateMachine> implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final int ATTEMPTS = 5;
+    private static final long TIMEOUT_NANOS = 30_000_000_000L;
+    private static final long POLL_NANOS = 10_000_000L;
 
-    /** A server, and its copy of the state, which is only to be read by way of the node. */
-    record Server(RaftNode node, Texts texts) {}
+    /** A server and its copy of the state, which must be read only through the node. */
+    public record Server<S>(RaftNode node, S state) {
 
-    private final SortedMap<Long, Server> running = new TreeMap<>();
-
-    /** Starts them, with files below this directory. */
-    void start(Path directory) {
-        SortedMap<Long, HttpTransport> transports = new TreeMap<>();
-        for (long id = 1; id <= 3; id++) {
-            HttpTransport transport =
-                    HttpTransport.builder().listen("127.0.0.1:0").build();
-            transport.bind(); // takes a free port now, because the others must be told
-            transports.put(id, transport);
+        /** The node's id. */
+        public NodeId id() {
+            return node.identity().node();
         }
-        transports.forEach((id, transport) -> {
-            Texts texts = new Texts();
-            RaftNode.Builder builder = RaftNode.builder()
-                    .cluster("three")
-                    .id(id)
-                    .stateMachine(texts)
-                    .storage(FileStorage.open(directory.resolve("server-" + id)))
-                    .transport(transport);
-            transports.forEach((member, other) -> builder.member(member, "http://" + other.address()));
-            Server server = new Server(builder.build(), texts);
-            running.put(id, server);
-            server.node().start();
-        });
+
+        @Override
+        public String toString() {
+            return "server " + id().value();
+        }
     }
 
-    Collection<Server> running() {
-        return running.values();
+    private final List<Server<S>> running = new ArrayList<>();
+
+    /** Builds a server, which this cluster will close. The caller starts its node. */
+    public Server<S> add(RaftNode.Builder builder, S state) {
+        Server<S> server = new Server<>(builder.stateMachine(state).build(), state);
+        running.add(server);
+        return server;
     }
 
-    /** Writes through the leader, whoever that is. Twice the same text is no harm, so a write that may have failed is repeated. */
-    Applied write(String name, String text) throws InterruptedException, ExecutionException, TimeoutException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return leader().node().propose(Texts.command(name, text)).get();
-            } catch (ExecutionException e) {
-                if (attempt == ATTEMPTS) {
-                    throw e;
-                }
+    List<Server<S>> running() {
+        return running;
+    }
+
+    /** Waits for a leader. */
+    public Server<S> leader() {
+        return find("a server leads", server -> server.node().status().isLeader());
+    }
+
+    /** Waits for a leader, and returns another server. */
+    public Server<S> follower() {
+        leader();
+        return find("a server follows", server -> !server.node().status().isLeader());
+    }
+
+    private Server<S> find(String goal, Predicate<Server<S>> wanted) {
+        return await(goal, () -> running.stream().filter(wanted).findFirst());
+    }
+
+    /** Closes a server without changing the membership. */
+    public void stop(Server<S> server) {
+        running.remove(server);
+        server.node().close();
+    }
+
+    /** Waits for a condition, and throws {@link IllegalStateException} after 30 seconds. */
+    public static void until(String goal, BooleanSupplier condition) {
+        await(goal, () -> Optional.of(goal).filter(any -> condition.getAsBoolean()));
+    }
+
+    private static <T> T await(String goal, Supplier<Optional<T>> poll) {
+        for (long start = System.nanoTime(); System.nanoTime() - start < TIMEOUT_NANOS; ) {
+            Optional<T> result = poll.get();
+            if (result.isPresent()) {
+                return result.get();
             }
+            LockSupport.parkNanos(POLL_NANOS);
         }
-    }
-
-    /** Stops the leader, as a power cut would seem to the others. */
-    long stopLeader() throws InterruptedException, TimeoutException {
-        Server leader = leader();
-        long id = leader.node().identity().node().value();
-        running.remove(id);
-        leader.node().close();
-        return id;
-    }
-
-    /** Whoever leads, as soon as somebody does. */
-    Server leader() throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            Optional<Server> leader = running().stream()
-                    .filter(server -> server.node().status().isLeader())
-                    .findAny();
-            if (leader.isPresent()) {
-                return leader.get();
-            }
-            Thread.sleep(20);
-        }
-        throw new TimeoutException("no leader");
+        throw new IllegalStateException("Timed out waiting until " + goal);
     }
 
     @Override
     public void close() {
-        running().forEach(server -> server.node().close());
+        running.forEach(server -> server.node().close());
     }
 }

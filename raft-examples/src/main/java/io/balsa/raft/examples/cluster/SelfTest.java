@@ -6,38 +6,39 @@ import io.balsa.raft.storage.SnapshotInfo;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /** Checks replication, failover and snapshots, and prints the results. */
 final class SelfTest {
 
     private static final int WRITES = 100;
 
-    private final Cluster cluster;
+    private final Cluster<Texts> cluster;
     private final SortedMap<String, String> acknowledged = new TreeMap<>();
     private long lastIndex;
     private boolean passed = true;
 
-    SelfTest(Cluster cluster) {
+    SelfTest(Cluster<Texts> cluster) {
         this.cluster = cluster;
     }
 
     /** Whether everything held. */
-    boolean run() throws InterruptedException, ExecutionException, TimeoutException {
+    boolean run() throws InterruptedException, ExecutionException {
         write("before");
         compare();
         snapshot();
-        System.out.println("server " + cluster.stopLeader() + ", the leader, is stopped");
+        Server<Texts> leader = cluster.leader();
+        cluster.stop(leader);
+        System.out.println(leader + ", the leader, is stopped");
         write("after");
         compare();
         System.out.println(passed ? "All checks passed." : "A check FAILED.");
         return passed;
     }
 
-    private void write(String prefix) throws InterruptedException, ExecutionException, TimeoutException {
+    private void write(String prefix) throws InterruptedException, ExecutionException {
         for (int i = 0; i < WRITES; i++) {
             String name = prefix + "-" + i;
-            lastIndex = cluster.write(name, "text " + i).index();
+            lastIndex = ThreeNodeCluster.write(cluster, name, "text " + i).index();
             acknowledged.put(name, "text " + i);
         }
         System.out.println(WRITES + " writes are acknowledged, the last at index " + lastIndex);
@@ -45,27 +46,23 @@ final class SelfTest {
 
     /** Each server is asked for its own copy, once it has applied the last write. */
     private void compare() throws InterruptedException, ExecutionException {
-        for (Server server : cluster.running()) {
+        for (Server<Texts> server : cluster.running()) {
             SortedMap<String, String> copy = server.node()
-                    .read(ReadPolicy.LOCAL, lastIndex, server.texts()::copy)
+                    .read(ReadPolicy.LOCAL, lastIndex, server.state()::copy)
                     .get();
-            check(copy.equals(acknowledged), nameOf(server) + " has exactly the " + acknowledged.size() + " texts");
+            check(copy.equals(acknowledged), server + " has exactly the " + acknowledged.size() + " texts");
         }
     }
 
     private void snapshot() throws InterruptedException, ExecutionException {
-        for (Server server : cluster.running()) {
+        for (Server<Texts> server : cluster.running()) {
             SnapshotInfo snapshot = server.node().snapshots().trigger().get();
-            check(snapshot.index() >= lastIndex, nameOf(server) + " has a " + snapshot);
+            check(snapshot.index() >= lastIndex, server + " has a " + snapshot);
         }
     }
 
     private void check(boolean held, String sentence) {
         System.out.println((held ? "ok      " : "FAILED  ") + sentence);
         passed &= held;
-    }
-
-    private static String nameOf(Server server) {
-        return "server " + server.node().identity().node().value();
     }
 }

@@ -38,12 +38,12 @@ class ThreeNodeClusterTest {
     @Test
     @DisplayName("notices in its test that one of the servers has something else than the others")
     void noticesDifference() throws Exception {
-        try (Cluster cluster = new Cluster()) {
-            cluster.start(folder);
-            Server leader = cluster.leader();
+        try (Cluster<Texts> cluster = new Cluster<>()) {
+            ThreeNodeCluster.start(cluster, folder);
+            Server<Texts> leader = cluster.leader();
             Command stray = new Command(1, 1, ByteBuffer.wrap(Texts.command("stray", "of one server")));
             leader.node()
-                    .read(ReadPolicy.LOCAL, () -> leader.texts().apply(stray))
+                    .read(ReadPolicy.LOCAL, () -> leader.state().apply(stray))
                     .get();
 
             assertThat(new SelfTest(cluster).run()).isFalse();
