@@ -148,6 +148,10 @@ final class SteppedCluster implements AutoCloseable {
         stores.remove(id);
     }
 
+    boolean isRunning(long id) {
+        return servers.containsKey(id);
+    }
+
     Server server(long id) {
         Server server = servers.get(id);
         if (server == null) {
