@@ -15,12 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** A naive in-memory storage for tests. */
 public final class TestDisk {
-
-    private record Decoded(LogEntry entry, Membership membership) {}
 
     private LogPosition base;
     private long baseChain;
@@ -28,7 +25,6 @@ public final class TestDisk {
     private final List<Long> chain = new ArrayList<>(); // a hash of each entry and all before it
     private final List<LogEntry> memberships = new ArrayList<>();
     private final SortedMap<Long, Long> snapshotChains = new TreeMap<>(); // by index
-    private @Nullable Decoded lastDecoded;
     private HardState hardState = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
     private long storeId;
@@ -192,37 +188,6 @@ public final class TestDisk {
     /** A number that is the same on two disks if their logs are the same up to {@code index}. */
     public long chainAt(long index) {
         return index == base.index() ? baseChain : chain.get(Math.toIntExact(index - base.index() - 1));
-    }
-
-    /** Whether the log reaches this index with this chain value. Compacted entries are assumed to match. */
-    public boolean has(long index, long chainValue) {
-        if (snapshot.isPresent() && !contains(snapshot.get().last())) {
-            // The snapshot will be installed at the next start, at the latest.
-            long covered = snapshot.get().index();
-            if (index <= covered && covered > base.index()) {
-                return index < covered || chainOf(snapshot.get()) == chainValue;
-            }
-        }
-        return index <= lastIndex() && (index < base.index() || chainAt(index) == chainValue);
-    }
-
-    /** Where the log would end if the server started now. */
-    long recoveredIndex() {
-        return Math.max(lastIndex(), snapshot.map(SnapshotInfo::index).orElse(0L));
-    }
-
-    /** The membership in effect by the rule of section 4.1: the last in the log, else the snapshot's, else the first. */
-    public Membership membership(Membership initialMembership) {
-        return memberships.isEmpty()
-                ? snapshot.map(SnapshotInfo::membership).orElse(initialMembership)
-                : decoded(memberships.get(memberships.size() - 1));
-    }
-
-    private Membership decoded(LogEntry entry) {
-        if (lastDecoded == null || !lastDecoded.entry.equals(entry)) {
-            lastDecoded = new Decoded(entry, Membership.decode(entry.data()));
-        }
-        return lastDecoded.membership;
     }
 
     /** The terms of all entries. */

@@ -81,12 +81,6 @@ public final class TestServer {
         happens(new Input.TimePassed(nowNanos));
     }
 
-    /** Sets the clock and steps it. The output stays pending until {@link #work}. */
-    void stepTo(long now) {
-        nowNanos = now;
-        step(new Input.TimePassed(now));
-    }
-
     /** Sets the clock for the next restart. */
     void sleepsUntil(long now) {
         nowNanos = now;
@@ -241,18 +235,6 @@ public final class TestServer {
         }
     }
 
-    /** Fails all pending loads. */
-    void failsToRead() {
-        List<Load> asked = loads;
-        loads = new ArrayList<>();
-        for (Load load : asked) {
-            happens(
-                    load instanceof Load.Chunk chunk
-                            ? new Input.ChunkLoaded(chunk, Optional.empty())
-                            : new Input.Loaded(load.follower(), List.of()));
-        }
-    }
-
     // --- invariants ---
 
     private void sendDurable(AfterSync message) {
@@ -353,11 +335,6 @@ public final class TestServer {
         return taken;
     }
 
-    /** Whether snapshot chunks wait to be stored. */
-    boolean hasChunks() {
-        return !chunks.isEmpty();
-    }
-
     /** The cluster's initial membership. */
     Membership initialMembership() {
         return initialMembership;
@@ -366,13 +343,5 @@ public final class TestServer {
     /** The pending loads. */
     public List<Load> loads() {
         return List.copyOf(loads);
-    }
-
-    /** Whether the messages and entries in flight to each follower fit the window. */
-    boolean staysWithin(SendWindow window) {
-        return !(core.currentRole() instanceof Leader leader)
-                || leader.followers().stream()
-                        .allMatch(follower -> follower.inflightMessages() <= window.maxMessages()
-                                && follower.nextIndex() - 1 <= follower.lastWithin(window));
     }
 }

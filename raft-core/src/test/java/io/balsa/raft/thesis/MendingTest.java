@@ -50,7 +50,8 @@ class MendingTest {
     }
 
     private static boolean votesFor(TestServer server, long term, LogPosition last) {
-        server.receives(new RequestVote(term, THREE, TWO, last, true)); // it may have heard from a leader just before the restart
+        server.receives(new RequestVote(
+                term, THREE, TWO, last, true)); // it may have heard from a leader just before the restart
         server.persists();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }

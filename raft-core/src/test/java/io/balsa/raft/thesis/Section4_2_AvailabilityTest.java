@@ -82,7 +82,8 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("promotes a server whose last catch-up round took less than an election timeout, even if it still lags")
+    @DisplayName(
+            "promotes a server whose last catch-up round took less than an election timeout, even if it still lags")
     void aShortRoundWillDo() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
@@ -294,7 +295,8 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore " + "its request")
+    @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore "
+            + "its request")
     void silencesTheRemovedThatShouts() {
         TestServer voter = Setup.of(of(1, 2)).server(2);
         voter.receives(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));

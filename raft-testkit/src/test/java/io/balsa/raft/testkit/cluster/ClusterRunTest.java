@@ -73,6 +73,18 @@ class ClusterRunTest {
     }
 
     @Tag("long")
+    @Test
+    @DisplayName("survives with seven voters, which no seed starts with")
+    void survivesWithSevenVoters() {
+        for (long seed = 1; seed <= 6; seed++) {
+            RunResult result = new ClusterRun(Plan.of(seed, 7)).run();
+
+            assertThat(result.violation()).as("seed %d", seed).isEmpty();
+            assertThat(result.committed()).as("seed %d", seed).isPositive();
+        }
+    }
+
+    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Fault.class)
     @DisplayName("survives every kind of fault, one at a time")
