@@ -175,10 +175,15 @@ final class HostedGroup implements Hosting {
     void onSignal(NodeId peer, Signal signal) {
         synchronized (this) {
             Map<NodeId, Signal> queued = signals == null ? new TreeMap<>() : signals;
-            queued.put(peer, signal);
+            queued.merge(peer, signal, HostedGroup::latest);
             signals = queued;
         }
         wake();
+    }
+
+    /** A follower may wake right after it has agreed to quiesce. If the two signals swap places, the leader must still wake. */
+    static Signal latest(Signal queued, Signal next) {
+        return queued.kind() == Signal.Kind.WAKE && next.kind() == Signal.Kind.ACKNOWLEDGE ? queued : next;
     }
 
     @Override
