@@ -13,19 +13,21 @@ record ShardServer(RaftHost host, Member member, RaftEndpoint endpoint) implemen
     static final String CLUSTER = "sharded";
 
     static ShardServer start(long id, HostStorage storage, RaftConfig config) {
-        return start(id, "127.0.0.1:0", storage, config);
+        return start(id, "127.0.0.1:0", host(id, storage, config));
     }
 
-    static ShardServer start(long id, String peerAddress, HostStorage storage, RaftConfig config) {
-        HttpTransport transport = HttpTransport.builder().listen(peerAddress).build();
-        RaftHost host = RaftHost.builder()
+    static RaftHost.Builder host(long id, HostStorage storage, RaftConfig config) {
+        return RaftHost.builder()
                 .cluster(CLUSTER)
                 .id(id)
                 .storage(storage)
-                .transport(transport)
                 .config(config)
-                .stateMachines(group -> new Shard())
-                .build();
+                .stateMachines(group -> new Shard());
+    }
+
+    static ShardServer start(long id, String peerAddress, RaftHost.Builder builder) {
+        HttpTransport transport = HttpTransport.builder().listen(peerAddress).build();
+        RaftHost host = builder.transport(transport).build();
         host.start();
         RaftEndpoint endpoint = RaftEndpoint.builder(host)
                 .admin()

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.sharded;
 
-import static io.balsa.raft.examples.sharded.StoredHosts.eventually;
+import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,8 +25,7 @@ class BackupScaleTest {
     private static final int ROUNDS = Integer.getInteger("backup.rounds", 3);
     private static final String HEAP = "-Xmx16m";
     private static final String PADDING = "x".repeat(16 * 1024);
-    private static final RaftConfig CONFIG =
-            RaftConfig.builder().transferOnClose(false).build();
+    private static final RaftConfig.Builder CONFIG = RaftConfig.builder().transferOnClose(false);
 
     @TempDir
     private Path root;
@@ -42,7 +41,7 @@ class BackupScaleTest {
     }
 
     private void backUpAndRestore(int groups) throws Exception {
-        try (StoredHosts hosts = startHosts(groups)) {
+        try (ShardCluster hosts = startHosts(groups)) {
             for (int round = 1; round <= ROUNDS; round++) {
                 writeAll(hosts, groups, round);
                 measure(groups + " groups, backup", backup(round) + hosts.cluster(1, 2, 3));
@@ -58,40 +57,40 @@ class BackupScaleTest {
     @Test
     void killedCommandsAreFinishedByRepeatingThem() throws Exception {
         int groups = 200;
-        try (StoredHosts hosts = startHosts(groups)) {
+        try (ShardCluster hosts = startHosts(groups)) {
             writeAll(hosts, groups, 1);
             for (int group : List.of(10, 100)) {
                 killOnceThereIs(root.resolve("backup-1/group-" + group + ".snap"), backup(1) + hosts.cluster(1, 2, 3));
-                StoredHosts.balsa(1, restore(1));
+                ShardCluster.run(1, restore(1));
             }
-            StoredHosts.balsa(0, backup(1) + hosts.cluster(1, 2, 3));
+            ShardCluster.run(0, backup(1) + hosts.cluster(1, 2, 3));
         }
         for (int group : List.of(10, 100)) {
             killOnceThereIs(root.resolve("restored-1/host-1/group-" + group), restore(1));
-            try (StoredHosts early = new StoredHosts(root.resolve("restored-1"), CONFIG)) {
+            try (ShardCluster early = new ShardCluster(root.resolve("restored-1"), CONFIG)) {
                 assertThatThrownBy(() -> early.start(1)).hasMessageContaining("partly restored");
             }
         }
-        StoredHosts.balsa(0, restore(1));
+        ShardCluster.run(0, restore(1));
 
         assertRestored(groups, 1);
     }
 
-    private StoredHosts startHosts(int groups) {
-        StoredHosts hosts = new StoredHosts(root, CONFIG);
+    private ShardCluster startHosts(int groups) {
+        ShardCluster hosts = new ShardCluster(root, CONFIG);
         hosts.start(1, 2, 3);
-        hosts.create(0, groups - 1, 1, 2, 3);
+        hosts.createRange(0, groups - 1, 1, 2, 3);
         return hosts;
     }
 
     /** Makes every group take a new snapshot for the next backup. */
-    private static void writeAll(StoredHosts hosts, int groups, int round) {
+    private static void writeAll(ShardCluster hosts, int groups, int round) {
         IntStream.range(0, groups).parallel().forEach(group -> hosts.write(group, group + "/" + round + PADDING));
         eventually().until(() -> hosts.host(1).status().quiescent() == groups);
     }
 
     private void assertRestored(int groups, int round) {
-        try (StoredHosts restored = new StoredHosts(root.resolve("restored-" + round), CONFIG)) {
+        try (ShardCluster restored = new ShardCluster(root.resolve("restored-" + round), CONFIG)) {
             restored.start(1);
             assertThat(restored.host(1).groups()).hasSize(groups);
             for (int group = 0; group < groups; group++) {

@@ -1,7 +1,7 @@
 package io.balsa.raft.examples.sharded;
 
-import static io.balsa.raft.examples.sharded.StoredHosts.balsa;
-import static io.balsa.raft.examples.sharded.StoredHosts.eventually;
+import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
+import static io.balsa.raft.examples.sharded.ShardCluster.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.examples.sharded.StoredHosts.Printed;
+import io.balsa.raft.examples.sharded.ShardCluster.Printed;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -35,14 +35,14 @@ class ClusterBackupTest {
     /** Also limits how long the command retries a failing group. */
     private static final String BRIEFLY = " --timeout 2s";
 
-    private StoredHosts hosts;
-    private StoredHosts restored;
+    private ShardCluster hosts;
+    private ShardCluster restored;
     private Path directory;
 
     @BeforeEach
     void prepare(@TempDir Path root) {
-        hosts = new StoredHosts(root.resolve("old"), StoredHosts.QUICK);
-        restored = new StoredHosts(root.resolve("new"), StoredHosts.QUICK);
+        hosts = new ShardCluster(root.resolve("old"), ShardCluster.quick());
+        restored = new ShardCluster(root.resolve("new"), ShardCluster.quick());
         directory = root.resolve("backup");
     }
 
@@ -55,9 +55,9 @@ class ClusterBackupTest {
     @Test
     void restoresEveryGroupOfEveryHost() throws IOException {
         hosts.start(1, 2, 3);
-        hosts.create(0, 1, 1, 2);
-        hosts.create(5, 5, 2, 3);
-        hosts.create(9, 10, 3);
+        hosts.createRange(0, 1, 1, 2);
+        hosts.createRange(5, 5, 2, 3);
+        hosts.createRange(9, 10, 3);
         List.of(0, 1, 5, 9).forEach(group -> hosts.write(group, "v" + group));
         String history = hosts.leader(5).historyId().orElseThrow();
 
@@ -84,14 +84,14 @@ class ClusterBackupTest {
     void refusesToPassOffOldDataOrToOverwriteAnything() {
         hosts.start(1);
         assertThat(backup(1, hosts.cluster(1)).err()).contains("have no groups");
-        hosts.create(0, 1, 1);
+        hosts.createRange(0, 1, 1);
         backup(0, hosts.cluster(1));
         restore(0, "");
         restored.start(7);
         restored.write(1, "later");
 
         assertThat(backup(1, hosts.cluster(1)).err()).contains("already holds a complete backup");
-        assertThat(balsa(1, "backup --all-groups " + hosts.data(1) + hosts.cluster(1))
+        assertThat(run(1, "backup --all-groups " + hosts.data(1) + hosts.cluster(1))
                         .err())
                 .contains("neither empty nor");
         assertThat(backup(2, " --group 1" + hosts.cluster(1)).err()).contains("either --group or");
@@ -106,7 +106,7 @@ class ClusterBackupTest {
     @Test
     void aCorruptBackupIsRestoredOnlyOnRequest() throws IOException {
         hosts.start(1);
-        hosts.create(0, 3, 1);
+        hosts.createRange(0, 3, 1);
         hosts.write(3, "intact");
         backup(0, hosts.cluster(1));
         Path manifest = directory.resolve("manifest.jsonl");
@@ -135,7 +135,7 @@ class ClusterBackupTest {
     @Tag("long")
     void resumesAfterOneGroupFailed() throws IOException {
         hosts.start(1);
-        hosts.create(0, 3, 1);
+        hosts.createRange(0, 3, 1);
         hosts.write(0, "first");
         hosts.host(1).group(2).close();
         Printed failed = backup(1, BRIEFLY + hosts.cluster(1));
@@ -143,7 +143,7 @@ class ClusterBackupTest {
         assertThat(failed.err()).contains("group 2:");
         assertThat(restore(1, "").err()).contains("is incomplete");
         restored.start(1);
-        restored.create(3, 3, 1);
+        restored.createRange(3, 3, 1);
         assertThat(backup(1, restored.cluster(1)).err()).contains("group 3 belongs to another cluster");
         hosts.host(1).restart(2).join();
         hosts.write(0, "second");
@@ -165,8 +165,8 @@ class ClusterBackupTest {
     @Tag("long")
     void aHostThatIsDownMayHideGroups() {
         hosts.start(1, 2, 3);
-        hosts.create(0, 0, 1, 2, 3);
-        hosts.create(1, 1, 3);
+        hosts.createRange(0, 0, 1, 2, 3);
+        hosts.createRange(1, 1, 3);
         hosts.stop(3);
         hosts.write(0, "a");
 
@@ -183,7 +183,7 @@ class ClusterBackupTest {
     @Tag("long")
     void obsoleteReplicasAreNeverExported() {
         hosts.start(1, 2, 3);
-        hosts.create(0, 1, 1, 2, 3);
+        hosts.createRange(0, 1, 1, 2, 3);
         hosts.write(0, "old");
         hosts.stop(3);
         hosts.write(0, "new");
@@ -216,10 +216,10 @@ class ClusterBackupTest {
                 1,
                 builder -> builder.stateMachines(group -> new ObservedShard(() -> {
                     if (armed.getAndSet(false)) {
-                        hosts.create(3, 3, 2);
+                        hosts.createRange(3, 3, 2);
                     }
                 })));
-        hosts.create(5, 5, 1);
+        hosts.createRange(5, 5, 1);
         armed.set(true);
 
         assertThat(backup(0, hosts.cluster(1, 2)).out()).contains("backed up 2 groups");
@@ -228,17 +228,17 @@ class ClusterBackupTest {
     @Test
     void theSingleGroupCommandsNameTheirGroup() {
         hosts.start(1);
-        hosts.create(0, 1, 1);
+        hosts.createRange(0, 1, 1);
         eventually().until(() -> hosts.leader(1).status().appliedIndex() > 0);
 
         for (String command :
                 List.of("snapshot", "backup " + directory, "upgrade", "features", "members", "prioritize 1 5")) {
-            Printed printed = balsa(0, command + hosts.cluster(1));
+            Printed printed = run(0, command + hosts.cluster(1));
             assertThat(printed.out()).startsWith("group 0: ");
             assertThat(printed.err()).contains("only group 0");
         }
-        assertThat(balsa(0, "features --json" + hosts.cluster(1)).out()).startsWith("{\"group\":0,\"active\":");
-        assertThat(balsa(0, "features --group 0" + hosts.cluster(1)).err()).isEmpty();
+        assertThat(run(0, "features --json" + hosts.cluster(1)).out()).startsWith("{\"group\":0,\"active\":");
+        assertThat(run(0, "features --group 0" + hosts.cluster(1)).err()).isEmpty();
     }
 
     @Test
@@ -250,8 +250,8 @@ class ClusterBackupTest {
             String cluster = " --cluster " + endpoint.uri();
 
             assertThat(backup(0, cluster).out()).contains("backed up 1 group").doesNotContain("across groups");
-            assertThat(balsa(0, "upgrade --all-groups" + cluster).out()).contains("1 group at");
-            assertThat(balsa(0, "snapshot --export " + directory + ".snap" + cluster)
+            assertThat(run(0, "upgrade --all-groups" + cluster).out()).contains("1 group at");
+            assertThat(run(0, "snapshot --export " + directory + ".snap" + cluster)
                             .err())
                     .isEmpty();
         }
@@ -275,18 +275,18 @@ class ClusterBackupTest {
                 .stateMachine(new Shard())
                 .storage(FileStorage.open(data))
                 .transport(HttpTransport.builder().listen("127.0.0.1:0").build())
-                .config(StoredHosts.QUICK)
+                .config(ShardCluster.quick().build())
                 .build();
         node.start();
         return node;
     }
 
     private Printed backup(int exitCode, String options) {
-        return balsa(exitCode, "backup " + directory + " --all-groups" + options);
+        return run(exitCode, "backup " + directory + " --all-groups" + options);
     }
 
     private Printed restore(int exitCode, String options) {
-        return balsa(
+        return run(
                 exitCode,
                 "restore " + directory + " --all-groups --id 7 --address http://127.0.0.1:7 --data " + restored.data(7)
                         + options);

@@ -1,14 +1,14 @@
 package io.balsa.raft.examples.sharded;
 
-import static io.balsa.raft.examples.sharded.StoredHosts.balsa;
-import static io.balsa.raft.examples.sharded.StoredHosts.eventually;
+import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
+import static io.balsa.raft.examples.sharded.ShardCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.examples.sharded.StoredHosts.Printed;
+import io.balsa.raft.examples.sharded.ShardCluster.Printed;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.file.StoreInspection;
 import java.nio.file.Path;
@@ -28,11 +28,11 @@ class ClusterUpgradeTest {
 
     private static final String UPGRADE = "upgrade --all-groups --application 2";
 
-    private StoredHosts hosts;
+    private ShardCluster hosts;
 
     @BeforeEach
     void prepare(@TempDir Path root) {
-        hosts = new StoredHosts(root, StoredHosts.QUICK);
+        hosts = new ShardCluster(root, ShardCluster.quick());
     }
 
     @AfterEach
@@ -46,29 +46,29 @@ class ClusterUpgradeTest {
         start(1, 1, 2);
         start(2, 1, 2);
         start(3, 1, 1);
-        hosts.create(0, 1, 1, 2);
-        hosts.create(2, 2, 3);
+        hosts.createRange(0, 1, 1, 2);
+        hosts.createRange(2, 2, 3);
         hosts.write(1, "a");
-        balsa(0, "upgrade --group 1 --application 2" + hosts.cluster(1));
+        run(0, "upgrade --group 1 --application 2" + hosts.cluster(1));
 
-        Printed refused = balsa(1, UPGRADE + hosts.cluster(1, 2, 3));
+        Printed refused = run(1, UPGRADE + hosts.cluster(1, 2, 3));
         assertThat(refused.out()).contains("none was changed");
         assertThat(refused.err()).contains("group 2:", "server 3 supports");
         assertThat(applicationLevels(3)).containsExactly(1, 2, 1);
-        assertThat(balsa(0, "features --all-groups" + hosts.cluster(1, 2, 3)).out())
+        assertThat(run(0, "features --all-groups" + hosts.cluster(1, 2, 3)).out())
                 .contains("1 group at library level 3, application level 2, such as group 1");
 
         String withHost3 = hosts.cluster(1, 2, 3);
         hosts.stop(3);
-        assertThat(balsa(1, UPGRADE + withHost3).err()).contains("does not answer");
+        assertThat(run(1, UPGRADE + withHost3).err()).contains("does not answer");
         start(3, 1, 2);
         hosts.leader(2);
-        assertThat(balsa(0, UPGRADE + hosts.cluster(1, 2, 3)).out())
+        assertThat(run(0, UPGRADE + hosts.cluster(1, 2, 3)).out())
                 .contains("raised 2 groups", "3 groups at library level 3, application level 2");
         assertThat(applicationLevels(3)).containsOnly(2);
-        assertThat(balsa(0, UPGRADE + " --json" + hosts.cluster(1, 2, 3)).out())
+        assertThat(run(0, UPGRADE + " --json" + hosts.cluster(1, 2, 3)).out())
                 .contains("\"complete\":true", "\"raised\":0");
-        assertThat(balsa(1, "upgrade --all-groups --application 1" + hosts.cluster(1, 2, 3))
+        assertThat(run(1, "upgrade --all-groups --application 1" + hosts.cluster(1, 2, 3))
                         .err())
                 .contains("cannot be lowered");
     }
@@ -78,7 +78,7 @@ class ClusterUpgradeTest {
     void aGroupCreatedAtALevelRunsOnABuildThatDropsTheOneBefore() {
         start(1, 1, 2);
         start(2, 1, 2);
-        Membership both = Membership.ofVoters(hosts.members(1, 2));
+        Membership both = Membership.ofVoters(hosts.memberList(1, 2));
         assertThatThrownBy(hosts.host(1).create(0, both, new Levels(3, 3))::join)
                 .hasCauseInstanceOf(IllegalArgumentException.class);
         assertThat(hosts.host(1).groups()).isEmpty();
@@ -100,24 +100,24 @@ class ClusterUpgradeTest {
     void newGroupsFollowTheExistingOnesAndReportsShowTheirLevels() {
         start(1, 1, 2);
         start(2, 1, 2);
-        hosts.create(0, 0, 1, 2);
+        hosts.createRange(0, 0, 1, 2);
         hosts.write(0, "a");
-        balsa(0, UPGRADE + hosts.cluster(1, 2));
+        run(0, UPGRADE + hosts.cluster(1, 2));
 
-        balsa(0, "group create 1 --hosts 1,2" + hosts.cluster(1, 2));
-        balsa(0, "group create 2 --hosts 1 --application 1" + hosts.cluster(1, 2));
+        run(0, "group create 1 --hosts 1,2" + hosts.cluster(1, 2));
+        run(0, "group create 2 --hosts 1 --application 1" + hosts.cluster(1, 2));
         hosts.leader(2);
-        assertThat(balsa(0, "group create 3 --hosts 1" + hosts.cluster(1, 2)).err())
+        assertThat(run(0, "group create 3 --hosts 1" + hosts.cluster(1, 2)).err())
                 .contains("start at the lowest, 1");
-        assertThat(balsa(1, "group create 4 --hosts 1 --application 3" + hosts.cluster(1, 2))
+        assertThat(run(1, "group create 4 --hosts 1 --application 3" + hosts.cluster(1, 2))
                         .err())
                 .contains("application levels 1 to 2");
         assertThat(applicationLevels(4)).containsExactly(2, 2, 1, 1);
 
         eventually().until(() -> hosts.host(2).status().quiescent() == 2);
-        assertThat(balsa(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 3/1,3/2");
-        assertThat(balsa(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 3/2  [1, 2]", " 3/1  [1]");
-        assertThat(balsa(0, "doctor" + hosts.cluster(1, 2)).out())
+        assertThat(run(0, "status" + hosts.cluster(1, 2)).out()).contains("levels", " 3/1,3/2");
+        assertThat(run(0, "group list" + hosts.cluster(1, 2)).out()).contains(" 3/2  [1, 2]", " 3/1  [1]");
+        assertThat(run(0, "doctor" + hosts.cluster(1, 2)).out())
                 .contains("HEALTHY", "note: the groups run at different");
         assertThat(hosts.host(2).status().quiescent()).isEqualTo(2);
         assertThat(storedKinds(1)).as("no activation").contains(EntryKind.NO_OP).doesNotContain(EntryKind.SESSION);
@@ -132,9 +132,9 @@ class ClusterUpgradeTest {
                 .transferOnClose(false)
                 .build();
         hosts.start(2, host -> host.config(neverCampaigns).groups((group, replica) -> replica.applicationLevels(1, 2)));
-        hosts.host(1).create(1, hosts.members(1, 2)).join(); // as after a restart during an interrupted command
+        hosts.host(1).create(1, hosts.memberList(1, 2)).join(); // as after a restart during an interrupted command
 
-        balsa(0, "group create 1 --application 2 --hosts 1,2" + hosts.cluster(1, 2));
+        run(0, "group create 1 --application 2 --hosts 1,2" + hosts.cluster(1, 2));
 
         assertThat(hosts.leader(1).levels().orElseThrow().application()).isEqualTo(2);
         assertThat(storedKinds(1)).as("an activation").contains(EntryKind.SESSION);

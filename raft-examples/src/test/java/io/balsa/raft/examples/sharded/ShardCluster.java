@@ -6,43 +6,88 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.RaftClient;
+import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.MemoryHostStorage;
+import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.SharedFileStorage;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
 
-/** Hosts with real sockets and stores in memory, and balsa.jar's commands for them. A host keeps its peer address over restarts. */
+/** Hosts with real sockets, and balsa.jar's commands for them. A host keeps its peer address over restarts. */
 final class ShardCluster implements AutoCloseable {
 
-    final RaftConfig.Builder config = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(600))
-            .heartbeatInterval(Duration.ofMillis(50))
-            .transferOnClose(false);
+    /** What a command printed. */
+    record Printed(String out, String err) {}
+
+    final RaftConfig.Builder config;
     Duration patience = Duration.ofSeconds(20);
 
-    private final Map<Integer, ShardServer> servers = new TreeMap<>();
-    private final Map<Integer, MemoryHostStorage> stores = new HashMap<>();
+    private final Optional<Path> directory;
+    private final Map<Integer, ShardServer> servers = new ConcurrentSkipListMap<>();
+    private final Map<Integer, HostStorage> stores = new HashMap<>();
     private final Map<Integer, String> peers = new HashMap<>();
 
+    /** A cluster that stores its data in memory. */
+    ShardCluster() {
+        directory = Optional.empty();
+        config = quick();
+    }
+
+    /** A cluster that stores its data below the directory. */
+    ShardCluster(Path directory, RaftConfig.Builder config) {
+        this.directory = Optional.of(directory);
+        this.config = config;
+    }
+
+    static RaftConfig.Builder quick() {
+        return RaftConfig.builder()
+                .electionTimeout(Duration.ofMillis(600))
+                .heartbeatInterval(Duration.ofMillis(50))
+                .transferOnClose(false);
+    }
+
+    static ConditionFactory eventually() {
+        return await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
+    }
+
+    Path data(int id) {
+        return directory.orElseThrow().resolve("host-" + id);
+    }
+
     void start(int... ids) {
-        for (int id : ids) {
-            String listen =
-                    URI.create(peers.getOrDefault(id, "http://127.0.0.1:0")).getAuthority();
-            MemoryHostStorage store = stores.computeIfAbsent(id, host -> new MemoryHostStorage());
-            servers.put(id, ShardServer.start(id, listen, store, config.build()));
-            peers.put(id, servers.get(id).member().address());
-        }
+        Arrays.stream(ids).forEach(id -> start(id, builder -> {}));
+    }
+
+    void start(int id, Consumer<RaftHost.Builder> settings) {
+        String listen = URI.create(peers.getOrDefault(id, "http://127.0.0.1:0")).getAuthority();
+        HostStorage store = directory.isPresent()
+                ? SharedFileStorage.builder(new NioDisk(data(id)))
+                        .segmentBytes(1 << 20)
+                        .build()
+                : stores.computeIfAbsent(id, host -> new MemoryHostStorage());
+        RaftHost.Builder builder = ShardServer.host(id, store, config.build());
+        settings.accept(builder);
+        servers.put(id, ShardServer.start(id, listen, builder));
+        peers.put(id, servers.get(id).member().address());
     }
 
     /** Starts a new host at the peer address of a stopped one. */
@@ -55,7 +100,7 @@ final class ShardCluster implements AutoCloseable {
         Arrays.stream(ids).forEach(id -> servers.remove(id).close());
     }
 
-    /** Restarts hosts with empty stores. */
+    /** Restarts hosts with empty in-memory stores. */
     void wipe(int... ids) {
         stop(ids);
         Arrays.stream(ids).forEach(stores::remove);
@@ -80,6 +125,57 @@ final class ShardCluster implements AutoCloseable {
 
     String members(int... ids) {
         return Arrays.stream(ids).mapToObj(id -> id + "=" + peer(id)).collect(Collectors.joining(","));
+    }
+
+    List<Member> memberList(int... ids) {
+        return Arrays.stream(ids).mapToObj(this::member).toList();
+    }
+
+    /** Creates the groups from {@code first} to {@code last} on these hosts, and waits for their leaders. */
+    void createRange(int first, int last, int... hosts) {
+        for (int group = first; group <= last; group++) {
+            int id = group;
+            Arrays.stream(hosts)
+                    .mapToObj(host -> host(host).create(id, memberList(hosts)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        for (int group = first; group <= last; group++) {
+            leader(group);
+        }
+    }
+
+    RaftNode leader(int group) {
+        return eventually()
+                .until(
+                        () -> servers.values().stream()
+                                .filter(server -> server.host().groups().contains(group))
+                                .map(server -> server.host().group(group))
+                                .filter(node -> node.status().isLeader()
+                                        && node.health().ready())
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    void write(int group, String value) {
+        eventually()
+                .ignoreExceptions()
+                .until(() ->
+                        leader(group).propose(("a=" + value).getBytes(UTF_8)).join() != null);
+    }
+
+    String read(int group) {
+        return new String(
+                leader(group)
+                        .query(ReadPolicy.LINEARIZABLE, 0, "a".getBytes(UTF_8))
+                        .join(),
+                UTF_8);
+    }
+
+    /** The {@code --cluster} option for these hosts, with a leading space. */
+    String cluster(int... ids) {
+        return " --cluster " + Arrays.stream(ids).mapToObj(this::url).collect(Collectors.joining(","));
     }
 
     /** Creates the groups from 0, writes to each, and waits until they are healthy and idle. */
@@ -121,21 +217,33 @@ final class ShardCluster implements AutoCloseable {
     /** Checks the exit code, and returns both output streams. Without seeds, it names every running host. */
     String balsa(int exitCode, String command, int... seeds) {
         StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output);
         String cluster = (seeds.length == 0
                         ? servers.keySet().stream()
                         : Arrays.stream(seeds).boxed())
                 .map(this::url)
                 .collect(Collectors.joining(","));
         String timeout = command.contains("--timeout") ? "" : " --timeout " + patience.toSeconds() + "s";
-        String line = command + timeout + " --cluster " + cluster;
-        int actual = BalsaMain.commandLine().setOut(writer).setErr(writer).execute(line.split(" ", -1));
-        assertThat(actual).as("%s printed %s", command, output).isEqualTo(exitCode);
-        return output.toString();
+        return execute(exitCode, command + timeout + " --cluster " + cluster, output, output)
+                .out();
+    }
+
+    /** Runs a command exactly as given, and checks its exit code. */
+    static Printed run(int exitCode, String command) {
+        return execute(exitCode, command, new StringWriter(), new StringWriter());
+    }
+
+    private static Printed execute(int exitCode, String command, StringWriter out, StringWriter err) {
+        int actual = BalsaMain.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(command.split(" ", -1));
+        assertThat(actual).as("%s printed %s%s", command, out, err).isEqualTo(exitCode);
+        return new Printed(out.toString(), err.toString());
     }
 
     @Override
     public void close() {
         servers.values().parallelStream().forEach(ShardServer::close);
+        servers.clear();
     }
 }
