@@ -10,7 +10,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** An example, started as its user would: a process of its own, whose files are in the folder that it was started in. */
@@ -28,21 +27,22 @@ public final class ExampleProcess implements AutoCloseable {
         this.log = log;
     }
 
-    /** Starts the program that has this class. */
+    /** The command of a child JVM that is tuned for a short run. Its {@code command()} list accepts more arguments. */
+    public static ProcessBuilder jvm(String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ProcessBuilder builder = new ProcessBuilder(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+        builder.command().addAll(List.of(arguments));
+        return builder;
+    }
+
+    /** Starts a main class on the test's class path, with the examples' logging instead of the tests' silent one. */
     public static ExampleProcess start(Path folder, String mainClass, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=logback.xml", // not that of tests, which is silent
-                "-cp",
-                System.getProperty("java.class.path"),
-                mainClass));
-        command.addAll(List.of(arguments));
+        ProcessBuilder builder =
+                jvm("-Dlogback.configurationFile=logback.xml", "-cp", System.getProperty("java.class.path"), mainClass);
+        builder.command().addAll(List.of(arguments));
         Path output = Files.createTempFile(folder, "output", ".txt");
         Path log = Files.createTempFile(folder, "log", ".txt");
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+        Process process = builder.directory(folder.toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(log.toFile())
                 .start();

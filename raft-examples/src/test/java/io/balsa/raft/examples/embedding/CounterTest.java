@@ -2,10 +2,8 @@ package io.balsa.raft.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.balsa.raft.examples.ExampleProcess;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,19 +23,10 @@ class CounterTest {
 
     /** As a user would, in a process of its own. */
     private String run() throws Exception {
-        Process process = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Counter.class.getName(),
-                        directory.resolve("data").toString(),
-                        "127.0.0.1:0"))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (InputStream output = process.getInputStream()) {
-            String printed = new String(output.readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor()).isZero();
-            return printed.lines().reduce((first, last) -> last).orElse("");
+        try (ExampleProcess counter = ExampleProcess.start(
+                directory, Counter.class.getName(), directory.resolve("data").toString(), "127.0.0.1:0")) {
+            assertThat(counter.exitCode()).as(counter::log).isZero();
+            return counter.output().lines().reduce((first, last) -> last).orElse("");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft.examples.groups;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.examples.ExampleProcess;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -20,7 +21,7 @@ final class HostProcess {
 
     private final int id;
     private final Path data;
-    private final List<String> command;
+    private final ProcessBuilder command;
     private final Map<Long, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
     private Process process;
     private Thread reader;
@@ -29,12 +30,9 @@ final class HostProcess {
     HostProcess(int id, Path directory, List<String> addresses, List<String> routes) {
         this.id = id;
         data = directory.resolve("host-" + id);
-        command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        command = ExampleProcess.jvm(
                 "-ea",
                 "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-Dlogback.configurationFile=logback.xml",
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -46,8 +44,7 @@ final class HostProcess {
     }
 
     synchronized void start() throws IOException {
-        process = new ProcessBuilder(command)
-                .redirectError(
+        process = command.redirectError(
                         ProcessBuilder.Redirect.appendTo(Path.of(data + ".log").toFile()))
                 .start();
         BufferedReader replies = process.inputReader(UTF_8);

@@ -1,9 +1,9 @@
 package io.balsa.raft.examples.kvstore;
 
+import io.balsa.raft.examples.ExampleProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.TimeUnit;
@@ -23,9 +23,7 @@ final class DemoProcess implements AutoCloseable {
 
     /** Starts it, and returns when it has said where its page is. */
     static DemoProcess start() throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(List.of(
-                        java, "-XX:TieredStopAtLevel=1", "-jar", Jar.path().toString(), "demo", "--serve"))
+        Process process = ExampleProcess.jvm("-jar", Jar.path().toString(), "demo", "--serve")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         Scanner out = new Scanner(process.getInputStream(), StandardCharsets.UTF_8);
