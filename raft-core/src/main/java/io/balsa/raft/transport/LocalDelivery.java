@@ -30,7 +30,7 @@ final class LocalDelivery {
     private final Predicate<LocalEvent> isDeliverable;
     private final PriorityQueue<LocalEvent> waiting = new PriorityQueue<>();
     private final Thread thread;
-    private @Nullable LocalServer called;
+    private @Nullable LocalServer delivering;
     private long sequence;
     private volatile boolean ended; // written with the lock held
 
@@ -97,7 +97,7 @@ final class LocalDelivery {
     private boolean awaitReturn(LocalServer server, long deadline) throws InterruptedException {
         lock.lock();
         try {
-            while (called == server && deadline - System.nanoTime() > 0) {
+            while (delivering == server && deadline - System.nanoTime() > 0) {
                 returned.awaitNanos(deadline - System.nanoTime());
             }
             return ended;
@@ -126,7 +126,7 @@ final class LocalDelivery {
     private Optional<LocalEvent> take() {
         lock.lock();
         try {
-            called = null;
+            delivering = null;
             returned.signalAll();
             while (!ended) {
                 LocalEvent first = waiting.peek();
@@ -135,7 +135,7 @@ final class LocalDelivery {
                 } else if (first.dueNanos() - System.nanoTime() > 0) {
                     changed.awaitNanos(first.dueNanos() - System.nanoTime());
                 } else if (isDeliverable.test(waiting.remove())) {
-                    called = first.to();
+                    delivering = first.to();
                     return Optional.of(first);
                 }
             }

@@ -17,7 +17,7 @@ class NodeIdTest {
     @ParameterizedTest(name = "{0} is refused")
     @DisplayName("is a positive number")
     @ValueSource(longs = {0, -1, Long.MIN_VALUE})
-    void refusesWhatIsNotPositive(long value) {
+    void refusesNonPositiveIds(long value) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeId.of(value))
                 .withMessage("a node id is a positive number, not " + value);

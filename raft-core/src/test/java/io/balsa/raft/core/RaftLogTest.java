@@ -142,7 +142,7 @@ class RaftLogTest {
 
     @Test
     @DisplayName("throws rather than replace a committed entry")
-    void keepsWhatIsCommitted() {
+    void keepsCommittedEntries() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b"));
         log.commitTo(2);

@@ -87,7 +87,7 @@ final class ScriptedCluster {
             case "campaign" -> each(rest[0], ScriptedCluster::untilElection);
             case "propose" -> propose(rest);
             case "stores" -> stores = true;
-            case "strangers" -> numbers(rest).forEach(this::stranger);
+            case "strangers" -> numbers(rest).forEach(this::nonMember);
             case "change" -> change(rest);
             case "transfer" -> {
                 NodeId target = NodeId.of(Long.parseLong(rest[1]));
@@ -103,24 +103,24 @@ final class ScriptedCluster {
             case "persist" -> persist(rest);
             case "slow" -> slow.addAll(numbers(rest));
             case "deliver" -> deliver(rest);
-            case "drop" -> take(rest).forEach(message -> say("lost " + Words.of(message)));
+            case "drop" -> take(rest).forEach(message -> record("lost " + Words.of(message)));
             case "duplicate" -> network.addAll(matching(rest));
             case "crash" -> crashed.addAll(numbers(rest));
             case "restart" -> restart(Long.parseLong(rest[0]));
             case "isolate" -> isolated.addAll(numbers(rest));
             case "heal" -> isolated.clear();
             case "stabilize" -> stabilize();
-            case "log" -> say(Words.log(server(Long.parseLong(rest[0]))));
+            case "log" -> record(Words.log(server(Long.parseLong(rest[0]))));
             case "status" ->
                 servers.forEach(
-                        (id, server) -> say(crashed.contains(id) ? "n" + id + " is down" : Words.status(server)));
-            case "network" -> network.forEach(message -> say(Words.of(message)));
+                        (id, server) -> record(crashed.contains(id) ? "n" + id + " is down" : Words.status(server)));
+            case "network" -> network.forEach(message -> record(Words.of(message)));
             default -> throw new IllegalArgumentException("unknown command: " + line);
         }
         return List.copyOf(output);
     }
 
-    private void say(String line) {
+    private void record(String line) {
         output.add(line);
     }
 
@@ -145,7 +145,7 @@ final class ScriptedCluster {
         servers.put(id.value(), new TestServer(id, setup.settings(), initialMembership, disk, id.value()));
     }
 
-    private void stranger(long id) {
+    private void nonMember(long id) {
         put(NodeId.of(id), server(servers.firstKey()).initialMembership(), new TestDisk(LogPosition.ZERO));
     }
 
@@ -216,9 +216,9 @@ final class ScriptedCluster {
     private void deliver(String[] rest) {
         for (Message message : take(rest)) {
             if (crashed.contains(message.to().value())) {
-                say("lost " + Words.of(message));
+                record("lost " + Words.of(message));
             } else {
-                say(Words.of(message));
+                record(Words.of(message));
                 each("" + message.to().value(), server -> server.receives(message));
             }
         }
@@ -256,10 +256,10 @@ final class ScriptedCluster {
             if ((id.isEmpty() || id.equals(number.toString())) && !crashed.contains(number)) {
                 long committed = server.handedOut();
                 what.accept(server);
-                server.takeNotices().forEach(notice -> say("n" + number + " " + Words.of(notice)));
+                server.takeNotices().forEach(notice -> record("n" + number + " " + Words.of(notice)));
                 server.takeSent().forEach(this::send);
                 if (server.handedOut() > committed) {
-                    say("n" + number + " commits " + Words.entries(server, committed + 1, server.handedOut()));
+                    record("n" + number + " commits " + Words.entries(server, committed + 1, server.handedOut()));
                 }
             }
         });
@@ -269,7 +269,7 @@ final class ScriptedCluster {
         boolean cut = isolated.contains(message.from().value())
                 || isolated.contains(message.to().value());
         if (cut) {
-            say("lost " + Words.of(message));
+            record("lost " + Words.of(message));
         } else {
             network.add(message);
         }

@@ -37,7 +37,7 @@ class ExplorationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("scopes")
     @DisplayName("finds that Raft's safety properties hold in every state")
-    void finds(Scope scope) {
+    void safetyHolds(Scope scope) {
         Explorer.Result result = new Explorer(scope, MAX_STATES).explore();
         System.out.println(result);
 
@@ -51,7 +51,7 @@ class ExplorationTest {
     @Tag("soak")
     @Test
     @DisplayName("merges two states only if no event distinguishes them")
-    void merges() {
+    void mergesAreSound() {
         Scope scope = Scope.of("merges", 2)
                 .terms(2)
                 .atMost(2, Budget.ELECTIONS)
@@ -76,8 +76,8 @@ class ExplorationTest {
 
     @Test
     @DisplayName("detects a reply that is sent before the state it acknowledges is durable")
-    void hearsEarlyReplies() {
-        Scope scope = Scope.of("early replies", 2).atMost(1, Budget.ELECTIONS).with(Habit.SPEAKS_BEFORE_SYNC);
+    void detectsRepliesBeforeSync() {
+        Scope scope = Scope.of("early replies", 2).atMost(1, Budget.ELECTIONS).with(RuntimeBehaviour.SENDS_BEFORE_SYNC);
 
         assertFinds(scope, "D3: ");
     }
@@ -88,7 +88,7 @@ class ExplorationTest {
         Scope scope = Scope.of("early replies", 3)
                 .atMost(2, Budget.ELECTIONS)
                 .atMost(1, Budget.CRASHES)
-                .with(Habit.SPEAKS_BEFORE_SYNC)
+                .with(RuntimeBehaviour.SENDS_BEFORE_SYNC)
                 .deafToPromises();
 
         assertFinds(scope, "S7: ");
@@ -96,10 +96,10 @@ class ExplorationTest {
 
     @Test
     @DisplayName("finds a violation if a leader counts its own entries before they are durable")
-    void findsEarlyBelief() {
+    void findsCountingOfUnsyncedEntries() {
         Scope scope = Scope.of("early belief", 2)
                 .atMost(1, Budget.ELECTIONS)
-                .with(Habit.BELIEVES_TOO_EARLY)
+                .with(RuntimeBehaviour.BELIEVES_TOO_EARLY)
                 .deafToPromises();
 
         assertFinds(scope, "S7: ");
@@ -111,7 +111,7 @@ class ExplorationTest {
         Scope scope = Scope.of("forgotten votes", 3)
                 .atMost(2, Budget.ELECTIONS)
                 .atMost(1, Budget.CRASHES)
-                .with(Habit.FORGETS_VOTES)
+                .with(RuntimeBehaviour.FORGETS_VOTES)
                 .deafToPromises();
 
         assertFinds(scope, "S1: ");

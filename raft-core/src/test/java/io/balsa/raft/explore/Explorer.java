@@ -44,7 +44,7 @@ final class Explorer {
                     + serverStates + " server states, " + messages + " messages, up to " + mostLeaders + " leaders and "
                     + mostCommitted + " committed entries"
                     + (isComplete ? ", complete" : "")
-                    + violation.map(story -> "\n" + story).orElse("");
+                    + violation.map(traceTo -> "\n" + traceTo).orElse("");
         }
     }
 
@@ -76,7 +76,7 @@ final class Explorer {
                 try {
                     steps.from(state, (next, nextMark) -> reach(next, nextMark, mark));
                 } catch (Violation violation) {
-                    return result(depth + 1, Optional.of(story(mark)));
+                    return result(depth + 1, Optional.of(traceTo(mark)));
                 }
             }
             depth += nextFrontier.isEmpty() ? 0 : 1;
@@ -114,7 +114,7 @@ final class Explorer {
     }
 
     /** Replays the path to a state, and then finds the step that causes the violation. */
-    private String story(long last) {
+    private String traceTo(long last) {
         Deque<Long> way = new ArrayDeque<>();
         for (long mark = last; mark != ROOT; mark = visited.get(mark)) {
             way.push(mark);

@@ -55,7 +55,7 @@ final class Scope {
     private int batch = 1;
     private boolean heartbeats;
     private boolean careful;
-    private Habit habit = Habit.SOUND;
+    private RuntimeBehaviour behaviour = RuntimeBehaviour.SOUND;
     private boolean listens = true;
 
     private Scope(String name, int servers) {
@@ -115,8 +115,8 @@ final class Scope {
     }
 
     /** Sets how the simulated runtime handles a Ready. */
-    Scope with(Habit runtimeHabit) {
-        habit = runtimeHabit;
+    Scope with(RuntimeBehaviour runtimeBehaviour) {
+        behaviour = runtimeBehaviour;
         return this;
     }
 
@@ -154,8 +154,8 @@ final class Scope {
         return careful;
     }
 
-    Habit habit() {
-        return habit;
+    RuntimeBehaviour behaviour() {
+        return behaviour;
     }
 
     /** Whether a message that acknowledges more than the disk holds is a violation by itself. */

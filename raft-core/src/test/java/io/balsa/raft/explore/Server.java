@@ -120,21 +120,21 @@ final class Server {
         while (core.hasReady()) {
             Ready ready = core.takeReady();
             lastNumber = ready.number();
-            ready.messages().forEach(this::say);
+            ready.messages().forEach(this::checkAndSend);
             ready.hardState().ifPresent(written::write);
             ready.entries().forEach(this::write);
             checkCommitted(ready);
             ready.loads().forEach(this::load);
-            if (scope.habit() == Habit.SPEAKS_BEFORE_SYNC) {
-                ready.messagesAfterSync().forEach(this::say);
+            if (scope.behaviour() == RuntimeBehaviour.SENDS_BEFORE_SYNC) {
+                ready.messagesAfterSync().forEach(this::checkAndSend);
             }
             if (ready.mustSync() || !waiting.isEmpty()) {
                 waiting.add(ready);
-                if (scope.habit() == Habit.BELIEVES_TOO_EARLY) {
+                if (scope.behaviour() == RuntimeBehaviour.BELIEVES_TOO_EARLY) {
                     step(new Input.Persisted(ready.number()));
                 }
-            } else if (scope.habit() != Habit.SPEAKS_BEFORE_SYNC) {
-                ready.messagesAfterSync().forEach(this::say);
+            } else if (scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC) {
+                ready.messagesAfterSync().forEach(this::checkAndSend);
             }
         }
         if (core.lastIndex() != written.lastIndex()) {
@@ -194,11 +194,11 @@ final class Server {
             throw new Violation("D4: " + self + " acknowledged " + logs.text(promise.log) + " in term " + promise.term
                     + " and overwrites it with " + logs.text(logs.of(durable)));
         }
-        for (int i = 0; i < batch.size() && scope.habit() != Habit.SPEAKS_BEFORE_SYNC; i++) {
+        for (int i = 0; i < batch.size() && scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC; i++) {
             long overwrittenFrom = firstIndexOf(batch.subList(i + 1, batch.size()));
             for (AfterSync message : batch.get(i).messagesAfterSync()) {
                 if (isStillTrue(message, overwrittenFrom)) {
-                    say(message);
+                    checkAndSend(message);
                 }
             }
         }
@@ -230,12 +230,12 @@ final class Server {
         if (changesVote) {
             throw new Violation("D2: " + self + " votes twice: " + before + ", then " + next);
         }
-        boolean forgets = scope.habit() == Habit.FORGETS_VOTES;
+        boolean forgets = scope.behaviour() == RuntimeBehaviour.FORGETS_VOTES;
         durable.write(forgets ? new HardState(next.currentTerm(), Optional.empty()) : next);
     }
 
     /** No message may report state that a crash could undo (section 3.8), however the core sends it. */
-    private void say(Message message) {
+    private void checkAndSend(Message message) {
         HardState onDisk = durable.hardState();
         boolean kept = !(message instanceof AfterSync) || message.term() <= onDisk.currentTerm();
         if (message instanceof RequestVoteReply reply && reply.granted()) {

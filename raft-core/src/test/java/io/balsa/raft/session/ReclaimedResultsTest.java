@@ -72,7 +72,7 @@ final class ReclaimedResultsTest {
     }
 
     @Test
-    void aSessionThatLosesItsBytesStillKnowsWhatWasApplied() {
+    void aSessionDetectsDuplicatesAfterItsResultsAreReclaimed() {
         driver.run(oldest, 1, 0, "a".repeat(25));
         long appliedAt = driver.index;
         driver.run(newer, 1, 0, "b".repeat(25));

@@ -57,7 +57,7 @@ class SessionHistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @DisplayName("a table matches the reference model, keeps its limits and gives every kind of reply")
     @ValueSource(longs = {11, 12, 13, 14})
-    void doesWhatTheModelDoes(long seed) {
+    void matchesTheModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         TableDriver driver = new TableDriver(SMALL);
         Model model = new Model();

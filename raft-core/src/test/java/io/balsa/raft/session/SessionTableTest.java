@@ -83,7 +83,7 @@ class SessionTableTest {
 
         @Test
         @DisplayName("an acknowledged result is discarded, and its retry is refused")
-        void refusesWhatWasAcknowledged() {
+        void refusesAnAcknowledgedSequenceNumber() {
             long session = driver.open(LONG);
             driver.run(session, 1, 0, "a");
             driver.run(session, 2, 1, "b");

@@ -83,7 +83,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("does not count in an election")
-    void isNoVoter() {
+    void doesNotCountInElections() {
         TestServer candidate = Setup.cluster(3).stores().candidate(1);
 
         votes(candidate, 2, NEW_STORE);
@@ -95,7 +95,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("does not count towards a commit")
-    void isNoCopy() {
+    void doesNotCountInCommits() {
         TestServer leader = leader();
         long committed = leader.core().commitIndex();
         Setup.propose(leader, "x");
@@ -138,7 +138,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("is demoted in a cluster of two before it can make the leader step down")
-    void isDemotedOfTwo() {
+    void isDemotedInAClusterOfTwo() {
         TestServer leader = Setup.cluster(2).stores().log(1, 1).elected(1);
         heard(leader, 2, 1, storeOf(2));
         leader.persists();
@@ -158,7 +158,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("does not count for CheckQuorum")
-    void isNoQuorum() {
+    void doesNotCountForCheckQuorum() {
         TestServer leader = leader();
 
         for (long passed = 0; passed + HEARTBEAT < ELECTION_TIMEOUT; passed += HEARTBEAT) {
@@ -171,7 +171,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("does not count for CheckQuorum, whatever the clock's origin")
-    void isNoQuorumOnAnyClock() {
+    void doesNotCountForCheckQuorumOnAnyClock() {
         TestServer leader = Setup.cluster(3).stores().server(1);
         leader.waits(Long.MAX_VALUE / 4 * 3);
         leader.takeSent(PreVote.class)
@@ -190,7 +190,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("does not permit the removal of intact voters, without which nothing could commit")
-    void isNotLeftAlone() {
+    void intactVotersAreNotRemoved() {
         TestServer leader = leader();
         leader.persists();
         acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
@@ -225,7 +225,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("does not commit new entries at indexes that its lost store acknowledged")
-    void doesNotCommitWhatItNeverHad() {
+    void oldAcknowledgementsCommitNoNewEntries() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "of a leader", "long deposed")));
         server.persists();
@@ -289,7 +289,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("is not credited with a late message from its lost store")
-    void ignoresItsOldSelf() {
+    void ignoresItsLostStore() {
         TestServer leader = leader();
         Setup.propose(leader, "x");
         leader.persists();
@@ -303,7 +303,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("is restored even if the leader hears from its new store before its lost one")
-    void isNotTakenForItsOldSelf() {
+    void isRestoredIfTheNewStoreRepliesFirst() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).elected(1);
         acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
         heard(leader, 3, 1, NEW_STORE);
@@ -321,7 +321,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("has its new store id recorded in the membership even as a learner")
-    void learnersAreRenewed() {
+    void learnersGetTheirNewStoreId() {
         TestServer leader = leader();
         comesBack(leader, 3, NEW_STORE);
         beats(leader);
@@ -339,7 +339,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("is detected by the store id in every vote and acknowledgement")
-    void promisesNameTheStore() {
+    void repliesCarryTheStoreId() {
         TestServer server = Setup.cluster(3).stores().server(2);
 
         server.receives(new RequestVote(5, ONE, TWO, LogPosition.ZERO));
@@ -356,7 +356,7 @@ class AmnesiaTest {
 
     @Test
     @DisplayName("is detected by the store ids that the first leader records in one entry")
-    void storesAreWrittenDown() {
+    void storeIdsAreRecorded() {
         TestServer leader = Setup.cluster(3).leader(1);
         long before = leader.core().lastIndex();
 

@@ -11,7 +11,7 @@ import static io.balsa.raft.thesis.Operator.learners;
 import static io.balsa.raft.thesis.Operator.member;
 import static io.balsa.raft.thesis.Operator.refusal;
 import static io.balsa.raft.thesis.Operator.transfer;
-import static io.balsa.raft.thesis.Operator.transferToAnybody;
+import static io.balsa.raft.thesis.Operator.transferToAnyVoter;
 import static io.balsa.raft.thesis.Operator.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -165,7 +165,7 @@ class ChangeRefusalTest {
 
     @Test
     @DisplayName("if it takes another member's address, but not if it keeps an address that is already shared")
-    void addressInUseAnyway() {
+    void keepsASharedAddress() {
         TestServer leader = Setup.cluster(1).catchUp(ELECTION_TIMEOUT).leader(1);
         change(leader, begin().alter(Member.of(1, "new")).addVoter(Member.of(2, "n1")));
         commits(leader);
@@ -259,11 +259,11 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it transfers leadership and no server is eligible")
     void noSuccessor() {
-        refuses(Setup.cluster(1).leader(1), Operator::transferToAnybody, ChangeRefusal.NO_SUCCESSOR);
+        refuses(Setup.cluster(1).leader(1), Operator::transferToAnyVoter, ChangeRefusal.NO_SUCCESSOR);
 
         TestServer leader = Setup.cluster(3).withoutCheckQuorum().leader(1);
         leader.waits(ELECTION_TIMEOUT);
-        refuses(leader, server -> transferToAnybody(server), ChangeRefusal.NO_SUCCESSOR);
+        refuses(leader, server -> transferToAnyVoter(server), ChangeRefusal.NO_SUCCESSOR);
     }
 
     @Test

@@ -73,7 +73,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("offers leadership to each up-to-date voter in turn, because their free space is unknown")
-    void handsOver() {
+    void transfersLeadership() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.persists();
         acknowledge(leader, 2, leader.core().lastIndex());
@@ -112,7 +112,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("does not offer leadership to a voter that lags")
-    void asksNobodyWhoLags() {
+    void skipsLaggingVoters() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.persists();
         propose(leader, "x");
@@ -151,7 +151,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("still reports its log position, and stores a leader's no-op in the reserved space")
-    void takesWhatIsSmall() {
+    void storesANoOp() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
         follower.persists();
@@ -170,7 +170,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("lets others campaign first and declines a leadership transfer, but still votes")
-    void doesNotAsk() {
+    void defersToOtherCandidates() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
         server.persists();
@@ -217,7 +217,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("steps down if it cannot commit in its term, and lets others try")
-    void givesWay() {
+    void stepsDownIfItCannotCommit() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.persists();
         fills(leader);

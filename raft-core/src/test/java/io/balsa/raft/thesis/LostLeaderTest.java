@@ -59,7 +59,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a follower whose leader is gone soon starts a pre-vote, without raising its term")
-    void asksSoon() {
+    void startsAPreVoteSoon() {
         TestServer server = followerOfADeadLeader(cluster());
 
         server.waits(SOON);
@@ -97,7 +97,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a follower whose leader is gone grants a pre-vote immediately")
-    void consents() {
+    void grantsAPreVote() {
         TestServer server = followerOfADeadLeader(cluster());
 
         server.receives(new PreVote(1, THREE, TWO, at(2, 1)));
@@ -131,7 +131,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a server that a majority rejected retries soon, because the others may notice later")
-    void asksAgain() {
+    void retriesThePreVote() {
         TestServer server = followerOfADeadLeader(cluster());
         server.waits(SOON);
         server.receives(refusal(ONE));
@@ -145,7 +145,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a heartbeat shows that the leader is there after all")
-    void wasWrong() {
+    void aHeartbeatRestoresTheLeader() {
         TestServer server = followerOfADeadLeader(cluster());
 
         server.receives(new Heartbeat(1, ONE, TWO, 0, 2));
@@ -254,7 +254,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("with PreVote disabled, it repeats the pre-vote until its normal timeout starts an election")
-    void goesOnAsUsual() {
+    void campaignsAtItsNormalTimeout() {
         TestServer server = cluster().withoutPreVote().server(2);
         long deadline = server.core().nextDeadlineNanos();
         server.happens(new Input.Started());
@@ -339,7 +339,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a vote counts as split once all servers but the lost leader have rejected the candidate")
-    void splitWithoutTheDead() {
+    void detectsASplitVoteWithoutTheLostLeader() {
         TestServer server = candidateAfterADeadLeader();
 
         server.receives(new RequestVoteReply(2, THREE, TWO, false));
@@ -351,7 +351,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("the vote of a leader that was wrongly presumed gone counts like any other")
-    void theDeadVotes() {
+    void countsTheVoteOfALeaderPresumedGone() {
         TestServer server = candidateAfterADeadLeader();
 
         server.receives(new RequestVoteReply(2, ONE, TWO, true));
@@ -361,7 +361,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a defeated candidate stops its pre-votes when it hears from the winner")
-    void followsWhoHasWon() {
+    void followsTheWinner() {
         TestServer server = defeated(cluster());
 
         server.receives(new Heartbeat(2, THREE, TWO, 0, 1));

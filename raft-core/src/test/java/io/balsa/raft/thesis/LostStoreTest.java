@@ -62,7 +62,7 @@ class LostStoreTest {
 
     @Test
     @DisplayName("counts with its new store despite a late reply from the lost one, if the membership records neither")
-    void theLivingOneCounts() {
+    void theNewStoreCounts() {
         TestServer leader = ignorantLeader();
         long round = nextRound(leader);
         answers(leader, round, NEW_STORE);
@@ -75,7 +75,7 @@ class LostStoreTest {
 
     @Test
     @DisplayName("does not count with its lost store, even if that replied to a later heartbeat than the new store")
-    void theLostOneAnsweredALaterRound() {
+    void theLostStoreDoesNotCountDespiteALaterRound() {
         TestServer leader = ignorantLeader();
         long delayed = nextRound(leader);
         long later = nextRound(leader);
@@ -89,7 +89,7 @@ class LostStoreTest {
 
     @Test
     @DisplayName("counts with its new store once that replies to a heartbeat sent after the lost store's last reply")
-    void isBelievedWithAProof() {
+    void theNewStoreCountsAfterAFreshHeartbeat() {
         TestServer leader = ignorantLeader();
         long before = nextRound(leader);
         answers(leader, before, OLD_STORE);
@@ -142,7 +142,7 @@ class LostStoreTest {
 
     @Test
     @DisplayName("is detected at its first reply, if the membership records the lost store")
-    void needsNoProofAgainstTheMembership() {
+    void isDetectedFromTheMembership() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         leader.takeNotices();
 

@@ -40,7 +40,7 @@ final class Operator {
         server.happens(new Input.TransferRequested(REQUEST, Optional.of(NodeId.of(target))));
     }
 
-    static void transferToAnybody(TestServer server) {
+    static void transferToAnyVoter(TestServer server) {
         server.happens(new Input.TransferRequested(REQUEST, Optional.empty()));
     }
 

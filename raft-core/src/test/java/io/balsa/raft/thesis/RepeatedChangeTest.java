@@ -152,7 +152,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("lets other changes overtake it, and does not undo them")
-        void passed() {
+        void isOvertaken() {
             waitsForLearner(ADD);
 
             change(begin().remove(id(3)).alter(member(4).withPriority(7)));
@@ -166,7 +166,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("lets the addition of another server overtake it")
-        void passedByNewcomer() {
+        void isOvertakenByAnotherAddition() {
             waitsForLearner(ADD);
 
             change(begin().addVoter(member(5)));
@@ -313,7 +313,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("appends nothing if it is already in effect, and succeeds once a quorum confirms the leader")
-        void made() {
+        void isAlreadyInEffect() {
             long last = leader.core().lastIndex();
 
             ensure(begin().addVoter(member(3)));

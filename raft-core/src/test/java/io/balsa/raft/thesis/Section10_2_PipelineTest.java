@@ -354,7 +354,7 @@ class Section10_2_PipelineTest {
 
     @Test
     @DisplayName("tries again with the next heartbeat, not at once, when old entries could not be read")
-    void doesNotHurryAFailingDisk() {
+    void delaysTheRetryOfAFailedRead() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         refuse(leader, 3, at(1, 1));
         int asked = leader.loads().size();
@@ -369,7 +369,7 @@ class Section10_2_PipelineTest {
 
     @Test
     @DisplayName("drops loaded entries that the follower no longer needs, and loads those it needs")
-    void loadedForSomethingElse() {
+    void dropsUnneededLoadedEntries() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         refuse(leader, 3, at(1, 1));
         leader.takeSent();

@@ -12,7 +12,7 @@ import static io.balsa.raft.thesis.Operator.member;
 import static io.balsa.raft.thesis.Operator.notices;
 import static io.balsa.raft.thesis.Operator.refusal;
 import static io.balsa.raft.thesis.Operator.transfer;
-import static io.balsa.raft.thesis.Operator.transferToAnybody;
+import static io.balsa.raft.thesis.Operator.transferToAnyVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -61,7 +61,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("the leader sends TimeoutNow to an up-to-date target as soon as it replies")
-    void asksAtOnce() {
+    void sendsTimeoutNowAtOnce() {
         TestServer leader = leader();
 
         transfer(leader, 2);
@@ -103,7 +103,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("the leader repeats TimeoutNow with each heartbeat, because a message may be lost")
-    void asksAgain() {
+    void repeatsTimeoutNow() {
         TestServer leader = leader();
         transfer(leader, 2);
         answer(leader, 2);
@@ -134,7 +134,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("the leader's next deadline is the transfer's timeout")
-    void isDueInTime() {
+    void setsItsDeadline() {
         TestServer leader = leader();
         long due = leader.nowNanos() + ELECTION_TIMEOUT;
         transfer(leader, 2);
@@ -194,7 +194,7 @@ class Section3_10_TransferTest {
         acknowledge(leader, 2, leader.core().lastIndex());
         acknowledge(leader, 4, leader.core().lastIndex());
 
-        transferToAnybody(leader);
+        transferToAnyVoter(leader);
         answer(leader, 2, 3, 4);
 
         assertThat(asked(leader)).extracting(TimeoutNow::to).containsExactly(NodeId.of(4));
@@ -202,7 +202,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("does not go to a server that was not heard for an election timeout, nor to a learner")
-    void choosesNobodyWhoIsSilent() {
+    void skipsSilentServers() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                 .leader(1);
         for (int i = 0; i < 4; i++) {
@@ -212,7 +212,7 @@ class Section3_10_TransferTest {
         }
         leader.takeSent();
 
-        transferToAnybody(leader);
+        transferToAnyVoter(leader);
         answer(leader, 4, 3);
 
         assertThat(asked(leader)).extracting(TimeoutNow::to).containsExactly(THREE);
@@ -248,7 +248,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("the target's next election is an ordinary one")
-    void isNoLongerWantedTheSecondTime() {
+    void theNextElectionIsOrdinary() {
         TestServer follower = follower();
         follower.receives(new TimeoutNow(1, ONE, TWO));
         follower.persists();
@@ -273,7 +273,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("a learner ignores TimeoutNow, as does a server whose disk is stalled")
-    void theUnfitDoNotListen() {
+    void ineligibleServersIgnoreTimeoutNow() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);
         learner.receives(new Heartbeat(1, ONE, TWO, 0, 1));

@@ -137,7 +137,7 @@ class Section3_3_BasicsTest {
 
     @Test
     @DisplayName("ignores what is meant for another server")
-    void ignoresWhatIsForOthers() {
+    void ignoresMisaddressedMessages() {
         TestServer server = Setup.cluster(3).server(2);
 
         server.receives(new Heartbeat(5, ONE, NodeId.of(3), 0, 1));

@@ -261,7 +261,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("a candidate resets its timer only for a rival with a more up-to-date log")
-    void letsTheMoreUpToDateAsk() {
+    void defersToAMoreUpToDateCandidate() {
         TestServer server = Setup.cluster(3).log(1).withoutPreVote().candidate(2);
         long deadline = server.core().nextDeadlineNanos();
 
@@ -331,7 +331,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("a leader sends heartbeats to all others in every heartbeat interval")
-    void showsThatItIsThere() {
+    void sendsPeriodicHeartbeats() {
         TestServer leader = Setup.cluster(3).leader(1);
 
         leader.waits(Setup.HEARTBEAT);

@@ -152,7 +152,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("the uncommitted tail is bounded: commands are refused until it shrinks")
-    void refusesWhatIsTooMuch() {
+    void boundsTheUncommittedTail() {
         TestServer leader = Setup.cluster(3).batch(1).uncommitted(60).leader(1);
 
         propose(leader, "x", "y", "z");
@@ -206,7 +206,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("a late request with fewer entries does not truncate the log")
-    void keepsWhatDoesNotConflict() {
+    void keepsMatchingEntries() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
         follower.receives(append(1, at(1, 1), 0, run(2, 1, "e2")));
@@ -217,7 +217,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("the follower acknowledges the last index of the request, not the end of its own log")
-    void acknowledgesOnlyWhatItWasSent() {
+    void acknowledgesTheRequestsLastIndex() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
         follower.receives(append(2, at(2, 1), 0));
@@ -229,7 +229,7 @@ class Section3_5_ReplicationTest {
     @ParameterizedTest(name = "leaderCommit {0} after entries up to 2: commitIndex {1}")
     @DisplayName("the follower sets commitIndex to the lower of leaderCommit and the index of the last new entry")
     @CsvSource({"0, 0", "1, 1", "2, 2", "3, 2", "9, 2"})
-    void commitsNoFurtherThanItWasTold(long leaderCommit, long expected) {
+    void boundsTheCommitIndex(long leaderCommit, long expected) {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
         follower.receives(append(2, at(1, 1), leaderCommit, run(2, 1, "e2")));
@@ -239,7 +239,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("committed entries are acknowledged without being appended again")
-    void acknowledgesWhatIsCommitted() {
+    void acknowledgesCommittedEntries() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).server(2);
         follower.receives(append(1, at(3, 1), 2));
         follower.takeSent();
@@ -252,7 +252,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("entries covered by a snapshot are acknowledged as matching, and nothing is deleted")
-    void acknowledgesWhatIsCompacted() {
+    void acknowledgesCompactedEntries() {
         TestServer follower = Setup.cluster(3).base(5, 2).log(2, 2).server(2);
 
         follower.receives(append(2, at(3, 1), 0, run(4, 2, "e4")));
@@ -263,7 +263,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("the commit index in a heartbeat never exceeds the follower's match index")
-    void heartbeatsSpeakOfAcknowledgedEntries() {
+    void heartbeatsCommitOnlyAcknowledgedEntries() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
         leader.persists();

@@ -142,7 +142,7 @@ class Section3_6_SafetyTest {
 
     @Test
     @DisplayName("a server does not stop over compacted entries, which it cannot compare")
-    void comparesWhatTheLogHas() {
+    void doesNotCompareCompactedEntries() {
         TestServer follower = committed();
         follower.takesSnapshot(4, 10);
         assertThat(follower.core().baseIndex()).isEqualTo(4);

@@ -135,7 +135,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("replies immediately if no write is needed")
-    void repeatsItselfAtOnce() {
+    void repliesAtOnceWithoutAWrite() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
 
         server.receives(append(1, at(2, 1), 0));
@@ -145,7 +145,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("never counts an overwritten entry when its write completes late")
-    void anOldWriteDoesNotSpeakForNewEntries() {
+    void aLateWriteDoesNotMakeNewEntriesDurable() {
         TestServer server = Setup.cluster(3).log(1).server(2);
         server.receives(append(2, at(1, 1), 0, run(2, 2, "a", "b", "c")));
         server.receives(new AppendEntriesFromThree(3).request());
@@ -168,7 +168,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("that is alone commits its no-op only when it is on the disk, not with the write of its vote")
-    void aVoteOnTheDiskIsNoEntryOnTheDisk() {
+    void aDurableVoteDoesNotCommitTheNoOp() {
         TestServer server = Setup.cluster(1).server(1);
         server.waitsForDeadline();
         server.persists();
@@ -234,7 +234,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("has not voted if it crashes before its vote is durable")
-    void forgetsWhatItNeverSaid() {
+    void losesAnUnsyncedVote() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
 

@@ -107,7 +107,7 @@ class Section4_1_MembershipTest {
 
     @Test
     @DisplayName("counts after a restart, committed or not")
-    void isFoundAgain() {
+    void survivesARestart() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
         follower.persists();

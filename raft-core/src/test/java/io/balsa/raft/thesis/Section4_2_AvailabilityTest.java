@@ -136,7 +136,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("that removes the leader: it announces the commit, and lets a follower campaign immediately")
-    void aLeavingLeaderSaysGoodbye() {
+    void aRemovedLeaderTransfersLeadership() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
         leader.takeSent();
@@ -197,7 +197,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("can be completed by the removed server, which does not count itself")
-    void isFinishedByOneWhoLeaves() {
+    void isCompletedByTheRemovedServer() {
         TestServer server = Setup.cluster(3).server(2);
         server.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
         server.persists();
@@ -220,7 +220,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("is sent to the removed server before replication to it stops")
-    void tellsTheRemoved() {
+    void notifiesTheRemovedServer() {
         TestServer leader = leader();
         change(leader, begin().remove(id(3)));
         commits(leader, 2);
@@ -271,7 +271,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("does not keep a server from following a leader outside its membership")
-    void followsAStranger() {
+    void followsALeaderOutsideItsMembership() {
         TestServer server = Setup.cluster(3).server(2);
 
         server.receives(new Heartbeat(5, id(9), id(2), 0, 1));
@@ -297,7 +297,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore "
             + "its request")
-    void silencesTheRemovedThatShouts() {
+    void silencesARemovedCandidate() {
         TestServer voter = Setup.of(of(1, 2)).server(2);
         voter.receives(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
         voter.persists();
@@ -375,7 +375,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("does not silence a server that has a later membership")
-    void knowsBetter() {
+    void aLaterMembershipOverridesTheNotice() {
         TestServer server = Setup.cluster(3).server(3);
         server.receives(new AppendEntries(
                 1, ONE, THREE, LogPosition.ZERO, List.of(run(1, 1, "x"), entry(2, 1, of(1, 2, 3, 4))), 0));
@@ -390,7 +390,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("that adds a silenced server again lets it campaign again")
-    void speaksAgainWhenSpokenTo() {
+    void campaignsAgainOnceAddedBack() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.waitsForDeadline();
         removed.receives(new PreVoteReply(1, ONE, THREE, 1, false, 7));
@@ -404,7 +404,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("is no reason to reject a pre-vote, because the voter's membership may be outdated")
-    void refusesNobodyForBeingUnknown() {
+    void grantsAPreVoteToANonMember() {
         TestServer voter = Setup.cluster(2).server(2);
 
         voter.receives(new PreVote(1, THREE, TWO, LogPosition.ZERO));

@@ -119,7 +119,7 @@ class Section4_3_JointConsensusTest {
 
     @Test
     @DisplayName("does not elect by the old majority alone, even a candidate that is being removed")
-    void theOldMajorityElectsNobody() {
+    void theOldMajorityCannotElect() {
         TestServer candidate = candidate(1);
 
         votes(candidate, 2);

@@ -74,7 +74,7 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("stores one chunk at a time, and leaves the others to be resent")
-    void storesOnePieceAtATime() {
+    void storesOneChunkAtATime() {
         TestServer server = server();
         SnapshotBytes data = SnapshotBytes.of(ByteBuffer.allocate(2));
         server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 0, data));
@@ -143,7 +143,7 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("keeps the entries that follow the snapshot's last entry if it has that, and needs no snapshot")
-    void keepsWhatFollows() {
+    void keepsLaterEntries() {
         TestServer server = server(1, 1, 1, 1, 2, 2, 2);
 
         receives(server, SNAPSHOT, 0, 0);
@@ -156,7 +156,7 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("keeps the entries that arrived during the transfer")
-    void keepsWhatCameMeanwhile() {
+    void keepsEntriesReceivedMeanwhile() {
         TestServer server = server(1, 1, 1, 1);
         receives(server, SNAPSHOT, 0, 4);
         server.receives(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 0));
@@ -219,7 +219,7 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("sends its newest snapshot, whether it took or received it")
-    void feedsFromWhatItReceived() {
+    void servesAReceivedSnapshot() {
         TestServer server = withEntriesAndSnapshot();
         server.takesSnapshot(3, 10);
         server.receives(new TimeoutNow(2, ONE, TWO));
@@ -232,7 +232,7 @@ class Section5_InstallSnapshotTest {
 
         assertThat(server.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(piece -> assertThat(piece.snapshot()).isEqualTo(SNAPSHOT));
+                .satisfies(snapshotChunk -> assertThat(snapshotChunk.snapshot()).isEqualTo(SNAPSHOT));
     }
 
     @Test

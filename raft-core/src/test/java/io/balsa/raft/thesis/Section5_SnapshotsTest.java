@@ -58,9 +58,9 @@ class Section5_SnapshotsTest {
     }
 
     /** The offsets and lengths of the chunks that were sent. */
-    private static List<String> pieces(TestServer leader) {
+    private static List<String> chunks(TestServer leader) {
         return leader.takeSent(InstallSnapshot.class).stream()
-                .map(piece -> piece.offset() + "+" + piece.data().size())
+                .map(snapshotChunk -> snapshotChunk.offset() + "+" + snapshotChunk.data().size())
                 .toList();
     }
 
@@ -115,25 +115,25 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("first asks a follower that needs compacted entries how much of the snapshot it has")
     void asksFirst() {
-        assertThat(pieces(feeding())).containsExactly("0+0");
+        assertThat(chunks(feeding())).containsExactly("0+0");
     }
 
     @Test
     @DisplayName("sends a chunk when the one before has arrived")
-    void sendsPieceByPiece() {
+    void sendsChunkByChunk() {
         TestServer leader = feeding();
         leader.takeSent();
 
         has(leader, 0);
         leader.reads();
         leader.reads();
-        assertThat(pieces(leader)).containsExactly("0+100");
+        assertThat(chunks(leader)).containsExactly("0+100");
         has(leader, 100);
         leader.reads();
-        assertThat(pieces(leader)).containsExactly("100+100");
+        assertThat(chunks(leader)).containsExactly("100+100");
         has(leader, 200);
         leader.reads();
-        assertThat(pieces(leader)).containsExactly("200+50");
+        assertThat(chunks(leader)).containsExactly("200+50");
     }
 
     @Test
@@ -145,12 +145,12 @@ class Section5_SnapshotsTest {
         has(leader, 170);
         leader.reads();
 
-        assertThat(pieces(leader)).containsExactly("170+80");
+        assertThat(chunks(leader)).containsExactly("170+80");
     }
 
     @Test
     @DisplayName("resends a chunk that is unacknowledged for an election timeout")
-    void repeatsALostPiece() {
+    void repeatsALostChunk() {
         TestServer leader = feeding();
         has(leader, 0);
         leader.reads();
@@ -159,7 +159,7 @@ class Section5_SnapshotsTest {
         waits(leader, ELECTION_TIMEOUT);
         leader.reads();
 
-        assertThat(pieces(leader)).containsExactly("0+100");
+        assertThat(chunks(leader)).containsExactly("0+100");
     }
 
     @Test
@@ -173,12 +173,12 @@ class Section5_SnapshotsTest {
         leader.reads();
         leader.reads();
 
-        assertThat(pieces(leader)).containsExactly("100+100");
+        assertThat(chunks(leader)).containsExactly("100+100");
     }
 
     @Test
     @DisplayName("sends the entries after the snapshot when that is installed")
-    void sendsWhatFollows() {
+    void sendsLaterEntries() {
         TestServer leader = feeding();
         propose(leader, "x");
         leader.takeSent();
@@ -192,7 +192,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("keeps the entries after a snapshot that is being transferred")
-    void keepsWhatFollows() {
+    void keepsLaterEntries() {
         TestServer leader = feeding();
         propose(leader, "x", "y");
         acknowledge(leader, 2, 6);
@@ -224,7 +224,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("does not keep them for a follower that makes no progress")
-    void losesPatience() {
+    void releasesEntriesOfAStuckFollower() {
         TestServer leader = feeding();
         propose(leader, "x", "y");
         acknowledge(leader, 2, 6);
@@ -238,7 +238,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("keeps the entries that a follower needs after its snapshot, as long as it is catching up")
-    void keepsWhatARejoiningFollowerNeeds() {
+    void keepsEntriesForARejoiningFollower() {
         TestServer leader = feeding();
         propose(leader, "5", "6", "7", "8");
         acknowledge(leader, 2, 8);
@@ -256,7 +256,7 @@ class Section5_SnapshotsTest {
 
         assertThat(List.of(installed, closer, patienceOver)).containsExactly(4L, 6L, 8L);
         assertThat(leader.takeSent(InstallSnapshot.class))
-                .noneMatch(piece -> piece.snapshot().index() == 8);
+                .noneMatch(snapshotChunk -> snapshotChunk.snapshot().index() == 8);
     }
 
     @Test
@@ -288,7 +288,7 @@ class Section5_SnapshotsTest {
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(piece -> assertThat(piece.snapshot().index()).isEqualTo(6));
+                .satisfies(snapshotChunk -> assertThat(snapshotChunk.snapshot().index()).isEqualTo(6));
     }
 
     @Test
@@ -326,7 +326,7 @@ class Section5_SnapshotsTest {
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(piece -> assertThat(piece.snapshot().index()).isEqualTo(5));
+                .satisfies(snapshotChunk -> assertThat(snapshotChunk.snapshot().index()).isEqualTo(5));
     }
 
     @Test
@@ -356,11 +356,11 @@ class Section5_SnapshotsTest {
 
         has(leader, 100);
         leader.reads();
-        assertThat(pieces(leader)).isEmpty();
+        assertThat(chunks(leader)).isEmpty();
         leader.waits(10_000_000); // 100 bytes at 10,000 a second
         leader.reads();
 
-        assertThat(pieces(leader)).containsExactly("100+100");
+        assertThat(chunks(leader)).containsExactly("100+100");
     }
 
     @Test

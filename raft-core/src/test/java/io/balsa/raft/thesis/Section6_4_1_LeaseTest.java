@@ -97,7 +97,7 @@ class Section6_4_1_LeaseTest {
 
     @Test
     @DisplayName("an answer to an old round gives no new lease")
-    void oldRoundsAreOld() {
+    void anOldRoundGivesNoLease() {
         TestServer leader = leader(Setup.cluster(3));
         long old = round(leader);
         for (int i = 0; i < 5; i++) {
@@ -216,7 +216,7 @@ class Section6_4_1_LeaseTest {
 
     @Test
     @DisplayName("a server that learns of a later term is still bound to the leader it has heard")
-    void aLaterTermDoesNotFree() {
+    void aLaterTermDoesNotEndTheLease() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.waits(ELECTION_TIMEOUT / 2);
         voter.receives(new Heartbeat(1, ONE, TWO, 0, 1));
@@ -271,7 +271,7 @@ class Section6_4_1_LeaseTest {
 
     @Test
     @DisplayName("a follower's replies state how long it withholds its vote, and the lease relies only on that")
-    void isPromised() {
+    void reliesOnTheReportedDuration() {
         TestServer bound = Setup.cluster(3).stores().leases(LEASE).server(2);
         TestServer free = Setup.cluster(3).stores().server(3);
         bound.receives(new Heartbeat(1, ONE, TWO, 0, 1));

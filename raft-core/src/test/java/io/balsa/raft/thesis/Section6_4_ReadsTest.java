@@ -203,7 +203,7 @@ class Section6_4_ReadsTest {
 
     @Test
     @DisplayName("is served at once by a server that is alone")
-    void aloneNeedsNobody() {
+    void aSingleServerReadsAtOnce() {
         TestServer server = Setup.cluster(1).server(1);
         server.waitsForDeadline();
         server.persists();
@@ -276,7 +276,7 @@ class Section6_4_ReadsTest {
 
     @Test
     @DisplayName("from a non-member is not answered")
-    void strangersAreNotAnswered() {
+    void nonMembersAreNotAnswered() {
         TestServer leader = Setup.cluster(3).leader(1);
 
         leader.receives(new ReadRequest(2, NodeId.of(9), ONE, 44));
@@ -323,7 +323,7 @@ class Section6_4_ReadsTest {
 
     @Test
     @DisplayName("is not completed by a reply to a request from before a restart")
-    void namesDifferAfterARestart() {
+    void idsDifferAfterARestart() {
         TestServer follower = follower();
         read(follower, 8);
         ReadRequest before = follower.takeSent(ReadRequest.class).get(0);

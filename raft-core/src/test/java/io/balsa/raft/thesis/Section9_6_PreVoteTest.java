@@ -117,7 +117,7 @@ class Section9_6_PreVoteTest {
 
     @Test
     @DisplayName("a pre-vote does not change the receiver's term or vote")
-    void promisesNothing() {
+    void keepsItsTermAndVote() {
         TestServer voter = Setup.cluster(3).currentTerm(3).server(2);
 
         voter.receives(new PreVote(9, ONE, TWO, LogPosition.ZERO));
@@ -234,7 +234,7 @@ class Section9_6_PreVoteTest {
 
     @Test
     @DisplayName("a leader that hears no majority for an election timeout steps down")
-    void aDeafLeaderStepsDown() {
+    void aLeaderWithoutRepliesStepsDown() {
         TestServer leader = Setup.cluster(3).leader(1);
 
         leader.waits(ELECTION_TIMEOUT);
@@ -258,7 +258,7 @@ class Section9_6_PreVoteTest {
 
     @Test
     @DisplayName("a leader's next deadline is its quorum check, unless a heartbeat is due first")
-    void isToldInTime() {
+    void setsItsDeadline() {
         TestServer leader = Setup.cluster(3).leader(1);
 
         for (int i = 0; i < 20 && leader.core().role() == RaftRole.LEADER; i++) {

@@ -58,7 +58,7 @@ class StalledDiskTest {
 
     @Test
     @DisplayName("a leader's next deadline is the time at which its disk counts as stalled")
-    void isDueInTime() {
+    void setsItsDeadline() {
         TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
         leader.waits(HEARTBEAT / 2);
         propose(leader, "x");

@@ -9,14 +9,14 @@ final class TextTrace implements Trace {
     private long nowNanos;
 
     @Override
-    public void log(long nanos, String who, String what) {
+    public void log(long nanos, String actor, String what) {
         nowNanos = nanos;
-        logNow(who, what);
+        logNow(actor, what);
     }
 
     /** Adds an event at the time of the previous one. */
-    void logNow(String who, String what) {
-        text.append(Trace.line(nowNanos, who, what)).append(System.lineSeparator());
+    void logNow(String actor, String what) {
+        text.append(Trace.line(nowNanos, actor, what)).append(System.lineSeparator());
     }
 
     String text() {

@@ -238,7 +238,7 @@ class SimulatedDiskTest {
 
     @Test
     @DisplayName("flips a bit in synced data, or anywhere, and reports its location")
-    void rots() throws IOException {
+    void injectsBitRot() throws IOException {
         DiskFile file = durable("file", "0123456789");
         file.preallocate(1000);
         file.force();
@@ -257,7 +257,7 @@ class SimulatedDiskTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
     @DisplayName("never loses what was synced, whatever the crash")
-    void keepsWhatWasSynced(Crash mode) throws IOException {
+    void keepsSyncedData(Crash mode) throws IOException {
         for (int seed = 0; seed < 50; seed++) {
             SimulatedDisk crashed = new SimulatedDisk("disk", Faults.NONE);
             DiskFile file = crashed.create("file");

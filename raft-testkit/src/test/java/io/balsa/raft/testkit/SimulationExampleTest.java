@@ -86,7 +86,7 @@ class SimulationExampleTest {
 
     @Test
     @DisplayName("matches docs/simulation.md, apart from display names and line breaks")
-    void isWhatTheDocumentShows() throws IOException {
+    void matchesTheDocumentation() throws IOException {
         String compiled = words(Files.readString(
                 Path.of("src", "test", "java", "io", "balsa", "raft", "testkit", "SimulationExampleTest.java")));
         List<String> shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)

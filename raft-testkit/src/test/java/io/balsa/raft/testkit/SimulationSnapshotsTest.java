@@ -117,7 +117,7 @@ class SimulationSnapshotsTest {
 
     @Test
     @DisplayName("detects that they omit part of the state")
-    void forgetful() {
+    void incompleteSnapshot() {
         SimulationReport report = run(Forgetful::new, true);
 
         finds(report);

@@ -38,7 +38,7 @@ class SimulationTest {
     @Tag("long")
     @Test
     @DisplayName("passes a correct one, and reports the totals")
-    void honest() {
+    void passesACorrectStateMachine() {
         SimulationReport report = counting().seeds(1, SEEDS).threads(2).run();
 
         report.assertPassed();
@@ -71,7 +71,7 @@ class SimulationTest {
 
     @Test
     @DisplayName("has a different hash if commands or results differ")
-    void hashKnowsCommandsAndAnswers() {
+    void hashCoversCommandsAndResults() {
         SimulationReport empty = answering(new byte[0]).run();
         SimulationReport other = answering(new byte[1]).run();
         SimulationReport asked =
@@ -104,7 +104,7 @@ class SimulationTest {
 
     @Test
     @DisplayName("passes a correct one on seven servers")
-    void seven() {
+    void passesOnSevenServers() {
         SimulationReport report = counting().servers(7).seeds(1, 10).threads(2).run();
 
         report.assertPassed();
@@ -133,11 +133,11 @@ class SimulationTest {
     @Test
     @DisplayName("reports progress after each seed")
     void progress() {
-        List<SimulationProgress> told = new ArrayList<>();
+        List<SimulationProgress> reported = new ArrayList<>();
 
-        counting().seeds(1, 4).threads(2).onProgress(told::add).run();
+        counting().seeds(1, 4).threads(2).onProgress(reported::add).run();
 
-        assertThat(told)
+        assertThat(reported)
                 .containsExactly(
                         new SimulationProgress(1, 4, 0),
                         new SimulationProgress(2, 4, 0),

@@ -29,13 +29,13 @@ final class HostRestore {
 
     private final Disk disk;
     private final NodeIdentity host;
-    private final Membership alone;
+    private final Membership soleVoter;
     private final SortedMap<Integer, SnapshotInfo> snapshots;
 
     HostRestore(Disk disk, NodeIdentity host, Member self, SortedMap<Integer, SnapshotInfo> snapshots) {
         this.disk = disk;
         this.host = host;
-        this.alone = Membership.ofVoters(List.of(self));
+        this.soleVoter = Membership.ofVoters(List.of(self));
         this.snapshots = snapshots;
     }
 
@@ -83,7 +83,7 @@ final class HostRestore {
     private boolean isForced(StoredState state, SnapshotInfo snapshot) {
         return state.last().index() == snapshot.index() + 1
                 && state.memberships().size() == 1
-                && Arrays.equals(state.memberships().get(0).data(), OfflineStore.forcedEntry(alone, state.identity()));
+                && Arrays.equals(state.memberships().get(0).data(), OfflineStore.forcedEntry(soleVoter, state.identity()));
     }
 
     private void restore(SharedStore store, int group, SnapshotInfo snapshot, OfflineStore.GroupContents contents)
@@ -96,7 +96,7 @@ final class HostRestore {
         try (Storage storage = new GroupStorage(store, group)) {
             StoredState state = open(store, storage, group);
             if (!isForced(state, snapshot)) {
-                OfflineStore.appendForced(storage, state, alone);
+                OfflineStore.appendForced(storage, state, soleVoter);
             }
         }
     }

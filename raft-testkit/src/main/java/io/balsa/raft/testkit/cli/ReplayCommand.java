@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 final class ReplayCommand implements Callable<Integer> {
 
     /** What to run. */
-    static final class What {
+    static final class Source {
 
         @Option(names = "--seed", paramLabel = "N", description = "The seed to replay.")
         private Optional<Long> seed = Optional.empty();
@@ -36,12 +36,12 @@ final class ReplayCommand implements Callable<Integer> {
         @Parameters(paramLabel = "FILE", arity = "0..1", description = "A scenario file written by shrink.")
         private Optional<Path> file = Optional.empty();
 
-        What() {}
+        Source() {}
     }
 
     @ArgGroup(multiplicity = "1")
     @SuppressWarnings("NullAway.Init") // set by picocli
-    private What what;
+    private Source source;
 
     @Option(names = "--messages", description = "Include every message in the trace.")
     private boolean messages;
@@ -74,8 +74,8 @@ final class ReplayCommand implements Callable<Integer> {
         if (hosts) {
             return replayHosts();
         }
-        Optional<Scenario> scenario = what.file.map(ReplayCommand::read);
-        Plan plan = scenario.map(Scenario::plan).orElseGet(() -> Plan.of(what.seed.orElse(0L)));
+        Optional<Scenario> scenario = source.file.map(ReplayCommand::read);
+        Plan plan = scenario.map(Scenario::plan).orElseGet(() -> Plan.of(source.seed.orElse(0L)));
         PrintWriter out = spec.commandLine().getOut();
         SequenceDiagram diagram = new SequenceDiagram(plan.size(), last);
         Trace trace = mermaid ? diagram : new TextTrace(out, messages);
@@ -98,13 +98,13 @@ final class ReplayCommand implements Callable<Integer> {
     }
 
     private int replayHosts() {
-        if (what.seed.isEmpty() || mermaid) {
+        if (source.seed.isEmpty() || mermaid) {
             throw new IllegalArgumentException("--hosts needs --seed and does not support --mermaid");
         }
         PrintWriter out = spec.commandLine().getOut();
         RunResult result = program.hostStack
                 .runs()
-                .apply(what.seed.get(), Optional.of(new TextTrace(out, messages)))
+                .apply(source.seed.get(), Optional.of(new TextTrace(out, messages)))
                 .run();
         out.println("settings: " + result.plan().config());
 

@@ -24,10 +24,10 @@ final class SequenceDiagram implements Trace {
     }
 
     @Override
-    public void log(long nanos, String who, String what) {
-        String server = who.startsWith("server ") ? "S" + who.substring("server ".length()) : "";
+    public void log(long nanos, String actor, String what) {
+        String server = actor.startsWith("server ") ? "S" + actor.substring("server ".length()) : "";
         String over = server.isEmpty() ? "S1" + (servers > 1 ? ",S" + servers : "") : server;
-        add("Note over " + over + ": " + time(nanos) + " " + clean(server.isEmpty() ? who + ": " + what : what));
+        add("Note over " + over + ": " + time(nanos) + " " + clean(server.isEmpty() ? actor + ": " + what : what));
     }
 
     @Override

@@ -16,8 +16,8 @@ final class TextTrace implements Trace {
     }
 
     @Override
-    public void log(long nanos, String who, String what) {
-        out.println(Trace.line(nanos, who, what));
+    public void log(long nanos, String actor, String what) {
+        out.println(Trace.line(nanos, actor, what));
     }
 
     @Override

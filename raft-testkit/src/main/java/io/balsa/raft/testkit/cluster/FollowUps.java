@@ -161,20 +161,20 @@ final class FollowUps {
     }
 
     private void check(MembershipChange change, Membership got, long committedIndex, List<Member> wiped) {
-        String told = "an operator was told that " + change.steps() + " is made";
+        String description = "an operator was told that " + change.steps() + " is made";
         if (!tracker.wasCommittedSince(got, committedIndex)) {
-            throw new Violation("R6", told + " by " + got + ", which was out of date before the request");
+            throw new Violation("R6", description + " by " + got + ", which was out of date before the request");
         }
         if (!new TargetMembership(got)
                 .finish(change)
                 .target()
                 .filter(wanted -> TargetMembership.isFulfilledBy(wanted, got))
                 .isPresent()) {
-            throw new Violation("R6", told + ", but got " + got);
+            throw new Violation("R6", description + ", but got " + got);
         }
         for (Member lost : wiped) {
             if (got.storeOf(lost.id()) == lost.storeId()) {
-                throw new Violation("R6", told + ", but " + lost.id() + " had lost its disk and cannot vote");
+                throw new Violation("R6", description + ", but " + lost.id() + " had lost its disk and cannot vote");
             }
         }
     }

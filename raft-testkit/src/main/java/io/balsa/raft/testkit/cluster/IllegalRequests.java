@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Draws admin requests that every node must refuse. */
 final class IllegalRequests {
 
-    private static final long NOBODY = 999;
+    private static final long UNKNOWN_ID = 999;
 
     private final List<SimulatedServer> servers;
     private final int maxCommandBytes;
@@ -63,7 +63,7 @@ final class IllegalRequests {
     private List<Request> change(AdminAction adminAction, RaftStatus status, Draws chance) {
         Membership now = status.membership();
         MembershipChange change = MembershipChange.begin();
-        NodeId nobody = new NodeId(NOBODY);
+        NodeId nonMember = new NodeId(UNKNOWN_ID);
         NodeId voter = any(List.copyOf(now.voters()), chance);
         return switch (chance.nextInt(8)) {
             case 0 -> {
@@ -79,9 +79,9 @@ final class IllegalRequests {
                         "add " + voter + " once more", change.addVoter(again), status, ChangeRefusal.ALREADY_A_MEMBER);
             }
             case 2 -> withAddressInUse(status, voter);
-            case 3 -> refused("promote a non-member", change.promote(nobody), status, ChangeRefusal.NOT_A_MEMBER);
+            case 3 -> refused("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
             case 4 -> refused("promote a voter", change.promote(voter), status, ChangeRefusal.ALREADY_A_VOTER);
-            case 5 -> refused("remove a non-member", change.remove(nobody), status, ChangeRefusal.NOT_A_MEMBER);
+            case 5 -> refused("remove a non-member", change.remove(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
             case 6 -> refused("change nothing", change, status, ChangeRefusal.NOTHING_TO_CHANGE);
             default ->
                 now.learners().isEmpty()
@@ -103,7 +103,7 @@ final class IllegalRequests {
                         "propose too much",
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.propose(new byte[maxCommandBytes + 1])));
-            case 2 -> List.of(transferToNobody(status.membership(), chance));
+            case 2 -> List.of(transferToNonVoter(status.membership(), chance));
             default ->
                 List.of(Request.illegal(
                         "transfer leadership to itself",
@@ -158,9 +158,9 @@ final class IllegalRequests {
                 .tagged(fresh);
     }
 
-    private static Request transferToNobody(Membership now, Draws chance) {
+    private static Request transferToNonVoter(Membership now, Draws chance) {
         boolean learner = !now.learners().isEmpty() && chance.nextBoolean();
-        long id = learner ? now.learners().first().value() : NOBODY;
+        long id = learner ? now.learners().first().value() : UNKNOWN_ID;
         return learner
                 ? Request.plain("transfer leadership to the learner " + id, node -> node.transferLeadership(id))
                 : Request.illegal(

@@ -209,10 +209,10 @@ final class LivenessPhase {
     }
 
     /** Checks that these servers converge on the same applied index and state. */
-    private void agree(Supplier<List<SimulatedServer>> all, String who) {
+    private void agree(Supplier<List<SimulatedServer>> all, String actor) {
         run.clients().forEach(SimulatedClient::stop);
         boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
-        require("L3", agreed, who + " does not converge, " + describeProgress(all.get()));
+        require("L3", agreed, actor + " does not converge, " + describeProgress(all.get()));
         require("L5", !run.tracker().committed().isJoint(), "a joint membership is not left");
         Object state = null;
         for (SimulatedServer server : all.get()) {
@@ -321,8 +321,8 @@ final class LivenessPhase {
             answered = run.passUntil(allAnswered, boundNanos);
         }
         require("A1", answered, "a client request never completes");
-        boolean told = run.passUntil(() -> !run.operator().isWaitingFor(membersOf(all)), boundNanos);
-        require("A1", told, "an admin request never completes");
+        boolean answered = run.passUntil(() -> !run.operator().isWaitingFor(membersOf(all)), boundNanos);
+        require("A1", answered, "an admin request never completes");
         run.clients().forEach(SimulatedClient::start);
     }
 

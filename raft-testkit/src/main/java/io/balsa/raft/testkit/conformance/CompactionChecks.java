@@ -21,7 +21,7 @@ final class CompactionChecks {
             StoragePromise.of(
                     "compaction-keeps-what-follows",
                     "Compaction up to an index keeps all entries after it, and leaves no gap.",
-                    CompactionChecks::keepsWhatFollows),
+                    CompactionChecks::keepsLaterEntries),
             StoragePromise.of(
                     "compaction-tells-the-base",
                     "After compaction, open reports a base at or below the index, its term, and the terms and"
@@ -56,7 +56,7 @@ final class CompactionChecks {
         return index == 0 ? LogPosition.ZERO : at(index, 1 + (index - 1) / 2);
     }
 
-    private static void keepsWhatFollows(StorageFixture fixture) {
+    private static void keepsLaterEntries(StorageFixture fixture) {
         EntryRun[] runs = many();
         List<LogEntry> all = entries(runs);
         fixture.append(runs);

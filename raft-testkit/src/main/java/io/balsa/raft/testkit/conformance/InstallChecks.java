@@ -21,7 +21,7 @@ final class InstallChecks {
             StoragePromise.of(
                     "installing-keeps-what-follows",
                     "If the log has the last entry that the snapshot covers, what follows that entry stays.",
-                    InstallChecks::keepsWhatFollows),
+                    InstallChecks::keepsLaterEntries),
             StoragePromise.of(
                     "installing-replaces-a-shorter-log",
                     "If the log ends before the snapshot, it is discarded and continues after the snapshot.",
@@ -63,7 +63,7 @@ final class InstallChecks {
 
     private InstallChecks() {}
 
-    private static void keepsWhatFollows(StorageFixture fixture) {
+    private static void keepsLaterEntries(StorageFixture fixture) {
         fixture.appendSix();
 
         fixture.install(at(4, 2), "received");

@@ -88,17 +88,17 @@ final class OpenChecks {
 
     private static void otherIdentitiesAreRefused(StorageFixture fixture) {
         fixture.closeStorage();
-        for (NodeIdentity stranger : List.of(OTHER_CLUSTER, OTHER_NODE)) {
+        for (NodeIdentity otherIdentity : List.of(OTHER_CLUSTER, OTHER_NODE)) {
             Storage storage = fixture.store().storage();
             StorageException refusal = Expect.refusal(
-                    StorageException.class, "Opening by " + stranger, () -> storage.open(stranger, INITIAL_MEMBERSHIP));
+                    StorageException.class, "Opening by " + otherIdentity, () -> storage.open(otherIdentity, INITIAL_MEMBERSHIP));
 
             String sentence = String.valueOf(refusal.getMessage());
-            boolean isOfOtherNode = stranger.equals(OTHER_NODE);
+            boolean isOfOtherNode = otherIdentity.equals(OTHER_NODE);
             String owner = isOfOtherNode ? String.valueOf(SELF.node().value()) : SELF.cluster();
             Expect.that(
                     sentence.contains(owner),
-                    "The refusal of " + stranger + " does not name the owner, " + (isOfOtherNode ? "node " : "cluster ")
+                    "The refusal of " + otherIdentity + " does not name the owner, " + (isOfOtherNode ? "node " : "cluster ")
                             + owner + ": " + sentence);
         }
     }
@@ -107,9 +107,9 @@ final class OpenChecks {
         fixture.append(run(1, 1, "x"));
         StoredState before = fixture.reopen();
         fixture.closeStorage();
-        for (NodeIdentity stranger : List.of(OTHER_CLUSTER, OTHER_NODE)) {
+        for (NodeIdentity otherIdentity : List.of(OTHER_CLUSTER, OTHER_NODE)) {
             Storage storage = fixture.store().storage();
-            Expect.refusal(StorageException.class, "Opening by " + stranger, () -> storage.open(stranger, LATER));
+            Expect.refusal(StorageException.class, "Opening by " + otherIdentity, () -> storage.open(otherIdentity, LATER));
         }
 
         Expect.equal(fixture.open(), before, "what the owner finds");

@@ -24,7 +24,7 @@ final class ReadChecks {
             StoragePromise.of(
                     "reads-what-is-not-synced",
                     "Entries can be read as soon as they are appended, synced or not.",
-                    ReadChecks::readsWhatIsNotSynced),
+                    ReadChecks::readsUnsyncedEntries),
             StoragePromise.of(
                     "reads-exactly-the-range",
                     "A read returns the entries from the first to the last that were asked for, in runs without a gap, and"
@@ -34,7 +34,7 @@ final class ReadChecks {
                     "reads-what-there-is",
                     "A read that asks for more entries than the log has returns those that it has, and none if it ends"
                             + " before the first.",
-                    ReadChecks::readsWhatThereIs),
+                    ReadChecks::readsUpToTheEnd),
             StoragePromise.of(
                     "reads-stop-at-the-limit",
                     "A read stops once it has maxBytes, and no sooner.",
@@ -52,7 +52,7 @@ final class ReadChecks {
 
     private ReadChecks() {}
 
-    private static void readsWhatIsNotSynced(StorageFixture fixture) {
+    private static void readsUnsyncedEntries(StorageFixture fixture) {
         fixture.storage().append(run(1, 1, "a"));
         fixture.storage().append(run(2, 1, "b", "c"));
 
@@ -73,7 +73,7 @@ final class ReadChecks {
         }
     }
 
-    private static void readsWhatThereIs(StorageFixture fixture) {
+    private static void readsUpToTheEnd(StorageFixture fixture) {
         fixture.append(run(1, 1, "a", "b"));
 
         List<EntryRun> runs = fixture.storage().read(2, Long.MAX_VALUE, UNLIMITED);

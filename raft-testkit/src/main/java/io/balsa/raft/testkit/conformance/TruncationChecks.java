@@ -17,7 +17,7 @@ final class TruncationChecks {
                     "appending-drops-what-follows",
                     "Appending at an index at which the log has an entry drops that entry and all after it, and none"
                             + " before it, also within a run.",
-                    TruncationChecks::appendingDropsWhatFollows),
+                    TruncationChecks::appendingTruncates),
             StoragePromise.of(
                     "whole-log-can-be-dropped",
                     "Appending at the first index drops the whole log.",
@@ -39,7 +39,7 @@ final class TruncationChecks {
 
     private TruncationChecks() {}
 
-    private static void appendingDropsWhatFollows(StorageFixture fixture) {
+    private static void appendingTruncates(StorageFixture fixture) {
         fixture.append(run(1, 1, "a"), run(2, 1, "b", "c", "d", "e"), run(6, 1, "f"));
 
         fixture.storage().append(run(4, 2, "D"));

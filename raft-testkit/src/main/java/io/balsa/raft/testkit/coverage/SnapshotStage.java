@@ -7,18 +7,18 @@ enum SnapshotStage {
     /** The snapshot is durable, and the core has not been notified. */
     PUBLISHED,
     /** The core has been notified. */
-    TOLD,
+    NOTIFIED,
     /** The core has requested the truncation. */
     DEMANDED;
 
     /** The stage after the core is notified. */
-    SnapshotStage told() {
-        return this == PUBLISHED ? TOLD : this;
+    SnapshotStage notified() {
+        return this == PUBLISHED ? NOTIFIED : this;
     }
 
     /** The stage after a Ready, which may request the truncation. */
     SnapshotStage ready(boolean cuts) {
-        if (this != TOLD) {
+        if (this != NOTIFIED) {
             return this;
         }
         return cuts ? DEMANDED : NONE;

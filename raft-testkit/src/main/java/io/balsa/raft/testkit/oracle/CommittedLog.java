@@ -81,16 +81,16 @@ final class CommittedLog {
      * Checks that a snapshot covers only committed entries (S6), and that its membership is the one as of its last
      * index, not a later one or the server's current one (M8).
      */
-    void requireSnapshot(SnapshotInfo snapshot, String whose) {
+    void requireSnapshot(SnapshotInfo snapshot, String origin) {
         if (snapshot.index() > size
                 || termAt(snapshot.index()) != snapshot.last().term()) {
-            throw new Violation("S6", whose + " covers what is not committed: " + snapshot + "; committed is " + size);
+            throw new Violation("S6", origin + " covers what is not committed: " + snapshot + "; committed is " + size);
         }
         MembershipRows.Row row = membershipAsOf(snapshot.index());
         if (!row.equals(MembershipRows.Row.of(snapshot))) {
             throw new Violation(
                     "M8",
-                    whose + ", " + snapshot + ", names the membership of " + snapshot.membershipIndex() + ", "
+                    origin + ", " + snapshot + ", names the membership of " + snapshot.membershipIndex() + ", "
                             + snapshot.membership() + ", but as of its end it is that of " + row.index() + ", "
                             + row.membership());
         }

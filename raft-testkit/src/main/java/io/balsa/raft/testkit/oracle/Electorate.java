@@ -80,26 +80,26 @@ final class Electorate {
         return brokenBy(seat -> seat.votedFor(candidate, term), "S1");
     }
 
-    private String brokenBy(Predicate<Seat> says, String otherwise) {
-        if (!outgoing.isEmpty() && (isMajority(voters, says) || isMajority(outgoing, says))) {
+    private String brokenBy(Predicate<Seat> condition, String otherwise) {
+        if (!outgoing.isEmpty() && (isMajority(voters, condition) || isMajority(outgoing, condition))) {
             return "M4";
         }
-        boolean byLearners = 2 * (count(voters, says) + count(learners, says)) > voters.size();
+        boolean byLearners = 2 * (count(voters, condition) + count(learners, condition)) > voters.size();
         return byLearners ? "M5" : otherwise;
     }
 
-    private boolean isQuorum(Predicate<Seat> says) {
-        return isMajority(voters, says) && (outgoing.isEmpty() || isMajority(outgoing, says));
+    private boolean isQuorum(Predicate<Seat> condition) {
+        return isMajority(voters, condition) && (outgoing.isEmpty() || isMajority(outgoing, condition));
     }
 
-    private static boolean isMajority(List<Seat> seats, Predicate<Seat> says) {
-        return 2 * count(seats, says) > seats.size();
+    private static boolean isMajority(List<Seat> seats, Predicate<Seat> condition) {
+        return 2 * count(seats, condition) > seats.size();
     }
 
-    private static int count(List<Seat> seats, Predicate<Seat> says) {
+    private static int count(List<Seat> seats, Predicate<Seat> condition) {
         int count = 0;
         for (Seat seat : seats) {
-            count += says.test(seat) ? 1 : 0;
+            count += condition.test(seat) ? 1 : 0;
         }
         return count;
     }

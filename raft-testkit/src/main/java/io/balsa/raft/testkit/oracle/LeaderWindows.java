@@ -26,51 +26,51 @@ import java.util.Optional;
 final class LeaderWindows {
 
     /** A batch of in-flight entries: its last index and its size. */
-    private record Part(long lastIndex, long bytes) {}
+    private record Batch(long lastIndex, long bytes) {}
 
     /** In-flight batches, in log order. */
     private static final class Window {
-        private final Deque<Part> parts = new ArrayDeque<>();
+        private final Deque<Batch> batches = new ArrayDeque<>();
         private long bytes;
-        private long free; // everything up to here has arrived
+        private long acknowledgedIndex; // everything up to here has arrived
 
         /** Adds a batch, unless it was acknowledged before the Ready was taken. */
         void add(long lastIndex, long size) {
-            if (lastIndex > free) {
-                parts.add(new Part(lastIndex, size));
+            if (lastIndex > acknowledgedIndex) {
+                batches.add(new Batch(lastIndex, size));
                 bytes += size;
             }
         }
 
         void freeUpTo(long index) {
-            free = Math.max(free, index);
-            while (!parts.isEmpty() && parts.peek().lastIndex <= index) {
-                bytes -= parts.remove().bytes;
+            acknowledgedIndex = Math.max(acknowledgedIndex, index);
+            while (!batches.isEmpty() && batches.peek().lastIndex <= index) {
+                bytes -= batches.remove().bytes;
             }
         }
 
         /** Drops the batches that a retransmission replaces. */
         void dropAfter(long index) {
-            Iterator<Part> fromEnd = parts.descendingIterator();
+            Iterator<Batch> fromEnd = batches.descendingIterator();
             while (fromEnd.hasNext()) {
-                Part part = fromEnd.next();
-                if (part.lastIndex <= index) {
+                Batch batch = fromEnd.next();
+                if (batch.lastIndex <= index) {
                     return;
                 }
-                bytes -= part.bytes;
+                bytes -= batch.bytes;
                 fromEnd.remove();
             }
         }
 
         /** Assumes that nothing is in flight any more. */
         void forget() {
-            parts.clear();
+            batches.clear();
             bytes = 0;
         }
 
         void clear() {
             forget();
-            free = 0;
+            acknowledgedIndex = 0;
         }
     }
 
@@ -175,12 +175,12 @@ final class LeaderWindows {
         Window window = follower(request.to());
         window.dropAfter(request.previous().index());
         if (bytes > 0) {
-            boolean full = window.parts.size() >= limits.pipelining().maxMessages()
+            boolean full = window.batches.size() >= limits.pipelining().maxMessages()
                     || window.bytes >= limits.maxInflightBytes();
             if (full) {
                 throw new Violation(
                         "A3",
-                        id + " sends to " + request.to() + " with " + window.parts.size() + " messages and "
+                        id + " sends to " + request.to() + " with " + window.batches.size() + " messages and "
                                 + window.bytes + " bytes in flight");
             }
             window.add(request.lastIndex(), bytes);

@@ -38,14 +38,14 @@ final class SnapshotRules {
     /** Its own snapshot is durable. The label must be what the state machine had applied when it was captured (S5). */
     void onTaken(SnapshotInfo snapshot) {
         committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");
-        long of = captured.orElse(-1L);
-        boolean isOfCaptured = of >= 0
+        long appliedAtCapture = captured.orElse(-1L);
+        boolean isOfCaptured = appliedAtCapture >= 0
                 && snapshot.index() <= view.commitIndex
-                && committedLog.lastCommandUpTo(Math.max(of, snapshot.index())) <= Math.min(of, snapshot.index());
+                && committedLog.lastCommandUpTo(Math.max(appliedAtCapture, snapshot.index())) <= Math.min(appliedAtCapture, snapshot.index());
         if (!isOfCaptured) {
             throw new Violation(
                     "S5",
-                    view.id + " has taken a " + snapshot + " when it had applied " + of + " of " + view.commitIndex);
+                    view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture + " of " + view.commitIndex);
         }
         view.store().publish(snapshot);
     }

@@ -49,9 +49,9 @@ public final class SeededDecisions implements Decisions {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
         long most = draws.logUniform(SECOND / 10, 2 * SECOND);
         for (long at = draws.between(0, most); at < plan.timing().chaosNanos(); at += draws.between(most / 10, most)) {
-            int told = 1 + draws.nextInt(plan.size());
+            int notified = 1 + draws.nextInt(plan.size());
             scheduledFaults.add(
-                    new ScheduledFault(scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, told, 0, draws.nextLong()));
+                    new ScheduledFault(scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, notified, 0, draws.nextLong()));
         }
     }
 

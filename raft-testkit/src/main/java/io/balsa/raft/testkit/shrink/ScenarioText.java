@@ -82,24 +82,24 @@ public final class ScenarioText {
 
     private static String line(ScheduledFault scheduled) {
         return "strike " + scheduled.number() + " at " + Seconds.text(scheduled.atNanos()) + " " + scheduled.fault()
-                + " of " + who(scheduled.victim()) + " for " + Seconds.text(scheduled.lastsNanos()) + " chance "
+                + " of " + actor(scheduled.victim()) + " for " + Seconds.text(scheduled.lastsNanos()) + " chance "
                 + scheduled.chance();
     }
 
     private static String line(AdminAction adminAction) {
         return "errand " + adminAction.number() + " at " + Seconds.text(adminAction.atNanos()) + " " + adminAction.act()
                 + " of "
-                + who(adminAction.asked()) + " when " + adminAction.moment() + " within "
+                + actor(adminAction.asked()) + " when " + adminAction.moment() + " within "
                 + Seconds.text(adminAction.withinNanos()) + " chance " + adminAction.chance();
     }
 
     /** Formats the target of a fault or admin action; 0 stands for the leader. */
-    private static String who(int number) {
+    private static String actor(int number) {
         return number == ScheduledFault.LEADER ? "leader" : Integer.toString(number);
     }
 
-    private static int number(String who) {
-        return who.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(who);
+    private static int number(String actor) {
+        return actor.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(actor);
     }
 
     private static String line(StepName name, ClientStep step) {

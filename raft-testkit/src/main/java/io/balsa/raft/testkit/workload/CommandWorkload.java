@@ -29,9 +29,9 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private record Seen(Object value, int hash, long index) {}
 
-    private record Read<M>(String who, Function<M, Object> query, Seen seen) {}
+    private record Read<M>(String actor, Function<M, Object> query, Seen seen) {}
 
-    private record Held(String who, long index, Object state, boolean restored) {}
+    private record Held(String actor, long index, Object state, boolean restored) {}
 
     private static final int MAX_DRAWS = 1_000;
 
@@ -86,13 +86,13 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
         @Override
         public byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply) {
-            String who = machine.toString();
+            String actor = machine.toString();
             reader.ifPresent(told -> told.accept(
-                    who, "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
+                    actor, "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
             Optional<History.Entry> known = history.at(command.index());
             if (known.isPresent()) {
                 if (!known.get().reply().equals(reply)) {
-                    fail(() -> verdicts.onDifferentReplies(known.get(), who, machine.isRestored(), reply));
+                    fail(() -> verdicts.onDifferentReplies(known.get(), actor, machine.isRestored(), reply));
                 }
                 return known.get()
                         .reply()
@@ -149,7 +149,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             throw verdicts.onDifferentStates(
                     other.index,
                     one.restored || other.restored,
-                    one.who + " holds " + Machines.format(one.state) + " and " + other.who + " "
+                    one.actor + " holds " + Machines.format(one.state) + " and " + other.actor + " "
                             + Machines.format(other.state));
         }
     }
@@ -355,7 +355,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             if (!Objects.deepEquals(expected, read.seen.value)) {
                 throw verdicts.onDifferentRead(
                         read.seen.index,
-                        "a query returned " + Machines.format(read.seen.value) + " on " + read.who
+                        "a query returned " + Machines.format(read.seen.value) + " on " + read.actor
                                 + ", which had applied commands up to index " + read.seen.index
                                 + ", and returns " + Machines.format(expected)
                                 + " on a new state machine to which the same commands were applied");

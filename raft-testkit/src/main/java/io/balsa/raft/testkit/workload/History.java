@@ -17,10 +17,10 @@ final class History {
      *
      * @param run a run with this command as its only entry
      * @param reply the reply of the first state machine that applied it
-     * @param who the name of that state machine
+     * @param actor the name of that state machine
      * @param restored whether that state machine was restored from a snapshot
      */
-    record Entry(EntryRun run, Reply reply, String who, boolean restored) {
+    record Entry(EntryRun run, Reply reply, String actor, boolean restored) {
 
         long index() {
             return run.firstIndex();

@@ -32,8 +32,8 @@ final class Verdicts<M extends StateMachine> {
     }
 
     /** A command returned a different result than before. */
-    UserFault onDifferentReplies(History.Entry known, String who, boolean restored, Reply reply) {
-        String how = known.who() + " " + known.reply() + ", " + who + " " + reply;
+    UserFault onDifferentReplies(History.Entry known, String actor, boolean restored, Reply reply) {
+        String how = known.actor() + " " + known.reply() + ", " + actor + " " + reply;
         Optional<Difference> earlier = replay.first(history.upTo(known.index() - 1));
         Kind kind = known.restored() || restored ? Kind.SNAPSHOT : Kind.DIVERGENCE;
         return earlier.map(found -> diverge(found, "; in the run it showed at " + place(known) + ": " + how))
@@ -60,7 +60,7 @@ final class Verdicts<M extends StateMachine> {
                 .orElseGet(() -> at(
                         Kind.EXCEPTION,
                         entry,
-                        "the state machine " + entry.reply() + " at " + place(entry) + ", on " + entry.who()
+                        "the state machine " + entry.reply() + " at " + place(entry) + ", on " + entry.actor()
                                 + " and on new ones to which the same commands were applied. Every server would stop"
                                 + " there, again after each restart: a command that cannot be carried out must get a"
                                 + " result that says so"))

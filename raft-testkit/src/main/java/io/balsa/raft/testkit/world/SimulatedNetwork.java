@@ -210,12 +210,12 @@ public final class SimulatedNetwork {
         for (int other = 1; other < ends.length; other++) {
             int link = link(server, other);
             int back = link(other, server);
-            int told = other;
+            int notified = other;
             Fate fate = fate(link, END_OF_PROCESS);
             if (!fate.lost()) {
                 world.in(fate.delayNanos(), () -> {
                     if (ends[server] == null && isOpen(link) && isOpen(back)) {
-                        reportGone(told, new NodeId(server));
+                        reportGone(notified, new NodeId(server));
                     }
                 });
             }

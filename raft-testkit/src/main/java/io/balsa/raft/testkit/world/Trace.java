@@ -8,11 +8,11 @@ import java.util.Locale;
 public interface Trace {
 
     /** Records an event of a server or another actor. */
-    void log(long nanos, String who, String what);
+    void log(long nanos, String actor, String what);
 
     /** Formats an event as a line of text. */
-    static String line(long nanos, String who, String what) {
-        return String.format(Locale.ROOT, "%12.6f  %-10s %s", nanos / 1e9, who, what);
+    static String line(long nanos, String actor, String what) {
+        return String.format(Locale.ROOT, "%12.6f  %-10s %s", nanos / 1e9, actor, what);
     }
 
     /** The kinds of message events. */

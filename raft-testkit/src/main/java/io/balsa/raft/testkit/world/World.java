@@ -140,9 +140,9 @@ public final class World {
     }
 
     /** Adds an event to the trace, if there is one. */
-    public void log(Object who, Supplier<String> what) {
+    public void log(Object actor, Supplier<String> what) {
         if (trace.isPresent()) {
-            trace.get().log(nowNanos, who.toString(), what.get());
+            trace.get().log(nowNanos, actor.toString(), what.get());
         }
     }
 

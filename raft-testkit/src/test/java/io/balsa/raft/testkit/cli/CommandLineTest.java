@@ -66,7 +66,7 @@ class CommandLineTest {
 
     @Test
     @DisplayName("begins a sweep at a random seed, and prints it")
-    void drawsAStart() {
+    void picksARandomFirstSeed() {
         run("sweep", "--count", "1");
 
         assertThat(lines().get(0)).matches("1 seeds from \\d+ on, on \\d+ threads \\(sweep --from \\d+ --count 1\\)");
@@ -100,7 +100,7 @@ class CommandLineTest {
 
     @Test
     @DisplayName("draws the end of a run as a sequence diagram")
-    void draws() {
+    void printsADiagram() {
         assertThat(run("replay", "--seed", "7", "--mermaid", "--last", "20")).isZero();
 
         assertThat(lines()).startsWith("sequenceDiagram").anyMatch(line -> line.matches(" +S\\d->>S\\d: [0-9.]+ .*"));
@@ -120,7 +120,7 @@ class CommandLineTest {
 
     @Test
     @DisplayName("has nothing to shrink in a seed that passes")
-    void doesNotShrinkWhatPasses(@TempDir Path folder) {
+    void doesNotShrinkAPassingRun(@TempDir Path folder) {
         Path file = folder.resolve("none.scenario");
 
         assertThat(run("shrink", "--seed", "7", "--out", file.toString())).isZero();
@@ -163,7 +163,7 @@ class CommandLineTest {
     @ParameterizedTest(name = "raft-testkit {0}")
     @ValueSource(strings = {"", "fly", "run", "run --seed x", "sweep --count 0", "replay", "replay nowhere.scenario"})
     @DisplayName("rejects invalid arguments with exit code 2")
-    void refusesNonsense(String arguments) {
+    void rejectsInvalidArguments(String arguments) {
         assertThat(run(arguments.isEmpty() ? new String[0] : arguments.split(" ", -1)))
                 .isEqualTo(2);
         assertThat(err.toString()).startsWith("raft-testkit: ");
@@ -172,7 +172,7 @@ class CommandLineTest {
     @ParameterizedTest(name = "raft-testkit {0} --help")
     @ValueSource(strings = {"sweep", "run", "replay", "shrink"})
     @DisplayName("prints help that explains the exit codes")
-    void helps(String command) {
+    void printsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out.toString()).contains("Exit codes:").contains("an invariant was violated");
     }

@@ -88,7 +88,7 @@ class ClusterRunTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(Fault.class)
     @DisplayName("survives every kind of fault, one at a time")
-    void standsEachFault(Fault fault) {
+    void survivesEachFault(Fault fault) {
         Coverage coverage = new Coverage();
         int scheduledFaults = 0;
         for (long seed = 1; seed <= RUNS; seed++) {

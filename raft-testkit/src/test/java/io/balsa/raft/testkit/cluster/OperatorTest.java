@@ -62,7 +62,7 @@ class OperatorTest {
         "SNAPSHOT, EXPORT, SNAPSHOTS_TAKEN",
     })
     @DisplayName("performs the actions that it requests")
-    void doesWhatItSays(ActionKind one, ActionKind other, Counter seen) {
+    void performsItsActions(ActionKind one, ActionKind other, Counter seen) {
         assertThat(runs(Set.of(), EnumSet.of(one, other)).of(seen)).isPositive();
     }
 

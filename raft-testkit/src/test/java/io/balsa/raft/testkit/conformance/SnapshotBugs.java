@@ -53,8 +53,8 @@ final class SnapshotBugs {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    memo.told = memo.told == null && state.snapshot().isPresent() ? state : memo.told;
-                    return memo.told == null ? state : AlteredState.snapshot(state, memo.told.snapshot());
+                    memo.reported = memo.reported == null && state.snapshot().isPresent() ? state : memo.reported;
+                    return memo.reported == null ? state : AlteredState.snapshot(state, memo.reported.snapshot());
                 }
             }),
             inMemory(

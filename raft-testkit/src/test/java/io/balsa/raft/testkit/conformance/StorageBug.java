@@ -33,7 +33,7 @@ record StorageBug(String promise, StorageUnderTest storage) {
         NodeIdentity owner;
 
         @Nullable
-        StoredState told;
+        StoredState reported;
 
         @Nullable
         SnapshotInfo snapshot;

@@ -106,7 +106,7 @@ class StorageConformanceTest {
 
     @Test
     @DisplayName("refuses to check what it cannot")
-    void refusesWhatItCannotCheck() {
+    void refusesUnsupportedChecks() {
         StoragePromise promise = promise("synced-entries-survive");
         StorageUnderTest storage = () -> () -> FileStorage.open(parent);
 

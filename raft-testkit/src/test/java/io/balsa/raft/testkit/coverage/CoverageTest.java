@@ -59,7 +59,7 @@ class CoverageTest {
 
     @Test
     @DisplayName("reports the counts, their bounds, and the unreachable marks")
-    void says() {
+    void formatsItsReport() {
         coverage.count(Counter.ELECTIONS_WON, 7);
         coverage.count(Counter.RESTARTS);
         coverage.see(Mark.ROLE_LEADER);

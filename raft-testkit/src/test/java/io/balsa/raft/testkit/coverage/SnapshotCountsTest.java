@@ -138,7 +138,7 @@ class SnapshotCountsTest {
 
     @Test
     @DisplayName("whether the replaced log was longer or conflicted with the committed log")
-    void onWhatLog() {
+    void classifiesTheReceiversLog() {
         committed(9);
         cluster.watch.onStep(N3, cluster.core(3, 1, 3), new Input.SnapshotReceived(snapshot(5, 1)));
         assertThat(count(Counter.SNAPSHOTS_ON_LONGER_LOG)).isZero();
@@ -187,7 +187,7 @@ class SnapshotCountsTest {
 
     @Test
     @DisplayName("refusals and lease reads")
-    void told() {
+    void reportedEvents() {
         cluster.watch.onSnapshotRefused(ChangeRefusal.SNAPSHOT_IN_PROGRESS);
         cluster.watch.onLeaseRead();
 

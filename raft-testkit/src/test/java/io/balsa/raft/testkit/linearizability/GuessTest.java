@@ -41,7 +41,7 @@ class GuessTest {
 
     @Test
     @DisplayName("avoids a long search")
-    void saves() {
+    void savesSteps() {
         assertThat(check(false)).isInstanceOf(Verdict.Inconclusive.class);
         assertThat(check(true))
                 .isInstanceOfSatisfying(
@@ -74,7 +74,7 @@ class GuessTest {
 
     @Test
     @DisplayName("that contradicts real time proves nothing")
-    void againstTime() {
+    void contradictsRealTime() {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long get = history.invoke("a", new RegisterModel.Get("k"), 0);
         history.complete(get, new RegisterModel.Value(Optional.of("1")), 0);

@@ -79,7 +79,7 @@ class HistoryTest {
 
     @Test
     @DisplayName("rejects decreasing timestamps")
-    void timeGoesOn() {
+    void timeIsMonotonic() {
         long id = history.invoke("a", "ask", 10);
 
         assertThatThrownBy(() -> history.complete(id, "yes", 9))

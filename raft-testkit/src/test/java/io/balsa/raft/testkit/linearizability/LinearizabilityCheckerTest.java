@@ -210,7 +210,7 @@ class LinearizabilityCheckerTest {
 
     @Test
     @DisplayName("finds a violation in one register even after giving up on another")
-    void findsWhatIsWrongElsewhere() {
+    void findsAViolationInAnotherPartition() {
         var history = Histories.draw("|-put 1 @a-| |-put 2 @a-| |-put 3 @a-| |-get 1 @b-|");
 
         Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), 2);
@@ -247,7 +247,7 @@ class LinearizabilityCheckerTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(ints = {0, 1, 20, 39, 40})
     @DisplayName("lets any number of equal unknown operations take effect")
-    void countsWhatIsAlike(int sum) {
+    void appliesEqualUnknownOperations(int sum) {
         assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.Linearizable.class);
     }
@@ -255,7 +255,7 @@ class LinearizabilityCheckerTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(ints = {-1, 41})
     @DisplayName("lets no more of them take effect than there are")
-    void countsNoFurther(int sum) {
+    void appliesEachUnknownOperationAtMostOnce(int sum) {
         assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.NotLinearizable.class);
     }

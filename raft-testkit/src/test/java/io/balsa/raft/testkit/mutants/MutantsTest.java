@@ -105,7 +105,7 @@ class MutantsTest {
     @Tag("long")
     @Test
     @DisplayName("finds nothing in unmodified code")
-    void sparesTheHealthy() throws IOException, InterruptedException {
+    void passesWithoutAMutation() throws IOException, InterruptedException {
         Path classes = MutantFarm.noClasses();
 
         List<Optional<Search.Kill>> found = MutantFarm.forEach(
@@ -117,7 +117,7 @@ class MutantsTest {
 
     @Test
     @DisplayName("has a recorded seed for every mutant")
-    void knowsWhatShowsThem() throws IOException {
+    void everyMutantIsDescribed() throws IOException {
         Killers killers = Killers.read(MutantFarm.KILLERS);
 
         List<String> unseen = Mutant.allIn(MutantFarm.PATCHES).stream()

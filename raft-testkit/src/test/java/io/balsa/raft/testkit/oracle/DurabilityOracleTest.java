@@ -133,7 +133,7 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject an acknowledgement of entries that differ from the leader's")
-        void entriesAreOthers() {
+        void entriesDiffer() {
             stage.step(N2).appends(entry(1, 1, "old")).synced();
 
             assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
@@ -233,7 +233,7 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject an entry of a term that the server has not seen")
-        void termToCome() {
+        void entryOfAFutureTerm() {
             assertViolates("D6", () -> stage.step(N2).appends(noOp(1, 3)).unsynced());
         }
 
@@ -272,13 +272,13 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject the loss of synced entries, even unacknowledged ones")
-        void syncedIsGone() {
+        void syncedEntriesAreLost() {
             assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entry(2, 2, "c2")));
         }
 
         @Test
         @DisplayName("reject entries that were recovered once and are missing at the next start")
-        void foundIsGone() {
+        void recoveredEntriesAreLost() {
             stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 5, 2));
 
             assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 3, 2)));

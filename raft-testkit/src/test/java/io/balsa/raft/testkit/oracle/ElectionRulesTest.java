@@ -185,7 +185,7 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("accept a refusal of a repeated vote request after priorities were removed")
-        void refusesWhatItGranted() {
+        void refusesAVoteThatItGranted() {
             RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
             RequestVote request = new RequestVote(1, OTHER, SELF, LogPosition.ZERO);
             server.hears(request);

@@ -62,7 +62,7 @@ class MembershipOracleTest {
 
     @Test
     @DisplayName("accept an added voter, a joint phase, the leader's own removal, and the next leader")
-    void allowsWhatIsRight() {
+    void allowsACorrectRun() {
         bring(N3, N4, N5);
         leaderAppends(change(2, 1, FOUR), N2, N3);
         stage.step(N1).commits(2).unsynced();
@@ -358,7 +358,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject later commits by a quorum of the previous membership (S7)")
-        void byTheOneBefore() {
+        void commitsByThePreviousMembership() {
             leaderAppends(change(2, 1, FOUR), N2);
 
             assertViolates("S7", () -> stage.step(N1).commits(2).unsynced());

@@ -174,7 +174,7 @@ class OtherInvariantsTest {
 
         @Test
         @DisplayName("reject any action of a crashed server")
-        void deadIsDead() {
+        void actsAfterACrash() {
             stage.elect(N1, 1, N1, N2);
             stage.oracle.onCrash(N1);
 
@@ -187,7 +187,7 @@ class OtherInvariantsTest {
 
         @Test
         @DisplayName("reject a server that was never started")
-        void unborn() {
+        void actsBeforeItsStart() {
             assertViolates("A1", () -> stage.oracle.onSent(new HeartbeatReply(1, NodeId.of(9), N2, 1)));
         }
     }

@@ -37,7 +37,7 @@ class SafetyOracleTest {
 
     @Test
     @DisplayName("accept an election, a commit, a crash and the next leader")
-    void allowsWhatIsRight() {
+    void allowsACorrectRun() {
         committed();
         stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
         stage.step(N2).commits(2).unsynced();
@@ -96,7 +96,7 @@ class SafetyOracleTest {
 
     @Test
     @DisplayName("reject equal entries after different prefixes, also with three terms at one index (S3)")
-    void whatComesBeforeDiffers() {
+    void prefixesDiffer() {
         stage.elect(N1, 1, N1, N2);
         stage.step(N2).term(3).appends(noOp(1, 2)).unsynced();
         stage.step(N3).term(3).appends(entry(1, 3, "z")).unsynced();
@@ -116,7 +116,7 @@ class SafetyOracleTest {
 
     @Test
     @DisplayName("reject an old leader's commit of an entry that a later leader lacks (S4)")
-    void committedBehindTheBackOfALaterLeader() {
+    void commitsAnEntryThatALaterLeaderLacks() {
         Stage five = Stage.of(5, 0);
         five.elect(N1, 1, N1, N2, N3);
         five.step(N1).appends(entry(2, 1, "x")).synced();

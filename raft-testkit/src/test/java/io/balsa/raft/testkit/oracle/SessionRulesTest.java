@@ -192,7 +192,7 @@ class SessionRulesTest {
 
     @Test
     @DisplayName("accept a session that stays open because it is used")
-    void livesOn() {
+    void outlivesItsExpiry() {
         applies(SESSION + EXPIRY, new SessionRequest.KeepAlive(SESSION, 0), new SessionAnswer.KeptAlive());
         applies(SESSION + 2 * EXPIRY, command(1, 0, "a"), executed(SESSION + 2 * EXPIRY, false));
         applies(SESSION + 3 * EXPIRY + 1, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED));

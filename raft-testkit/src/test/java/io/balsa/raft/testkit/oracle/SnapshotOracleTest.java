@@ -65,7 +65,7 @@ class SnapshotOracleTest {
 
     @Test
     @DisplayName("accept a snapshot that is taken, sent, installed, restored, extended and recovered")
-    void allowsWhatIsRight() {
+    void allowsACorrectRun() {
         applies(N1, 2, 2);
         stage.snaps(N1, upTo2);
         stage.step(N1).drops(2).unsynced();
@@ -288,7 +288,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("accept a snapshot that became durable just before a crash, without being reported")
-        void unheardOf() {
+        void notReported() {
             applies(N1, 2, 4);
             stage.restartsWith(N1, upTo4, state(1, N1), noOp(1, 1), entries(2, 4, 1));
             stage.oracle.onRestored(N1, upTo4);

@@ -87,7 +87,7 @@ class TransferOracleTest {
 
         @Test
         @DisplayName("reject a leader that refuses commands before a follower is ready (L2)")
-        void pausesInVain() {
+        void pausesWithoutAReadyTarget() {
             isToHandOver();
             answers(Readiness.BEHIND);
             stage.step(N1).appends(entry(3, 1, "y")).unsynced();
@@ -116,7 +116,7 @@ class TransferOracleTest {
 
         @Test
         @DisplayName("reject a target that lacks entries or is not a voter (L4)")
-        void unfit() {
+        void ineligibleTarget() {
             assertViolates("L4", () -> asks(N3));
             assertViolates("L4", () -> asks(N4));
             stage.step(N1).appends(entry(3, 1, "y")).unsynced();
@@ -196,7 +196,7 @@ class TransferOracleTest {
 
         @Test
         @DisplayName("accept a read requested before the leader stepped down or transferred leadership")
-        void allowsWhatWasAskedBefore() {
+        void allowsEarlierReads() {
             stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
             isLeased(1, 2);
             asks(N2);

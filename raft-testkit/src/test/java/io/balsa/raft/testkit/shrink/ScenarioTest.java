@@ -38,7 +38,7 @@ class ScenarioTest {
 
     @Test
     @DisplayName("decides the listed fates, and leaves the others to the network profile")
-    void doesNotNeedTheWeatherForWhatIsWritten() {
+    void replaysWithoutRandomFaults() {
         // Late snapshots depend on whether the network duplicates at all, so both profiles must.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed))
@@ -95,7 +95,7 @@ class ScenarioTest {
                 "once upon a time"
             })
     @DisplayName("with an invalid line is rejected, naming the line")
-    void refusesWhatItDoesNotUnderstand(String line) {
+    void rejectsInvalidText(String line) {
         assertThatThrownBy(() -> ScenarioText.read("seed = 1\n" + line))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 2")

@@ -28,26 +28,26 @@ class ShrinkerTest {
                 .with(Collections.unmodifiableSet(EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.PAUSE, Fault.SPLIT)));
     }
 
-    private static Shrinker shrinker(int runs, List<String> told) {
-        return new Shrinker(plan -> new MiscountingWorkload(), runs, () -> false, told::add);
+    private static Shrinker shrinker(int runs, List<String> progress) {
+        return new Shrinker(plan -> new MiscountingWorkload(), runs, () -> false, progress::add);
     }
 
     @Test
     @DisplayName("minimizes a failing run, which still fails for the same reason")
-    void makesSmall() {
+    void minimizes() {
         RunResult failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(failed.violation()).as("without any strike").isEmpty();
-        List<String> told = new ArrayList<>();
+        List<String> progress = new ArrayList<>();
 
-        Shrinker.Shrunk shrunk = shrinker(2_000, told).shrink(failing()).orElseThrow();
+        Shrinker.Shrunk shrunk = shrinker(2_000, progress).shrink(failing()).orElseThrow();
 
         assertThat(shrunk.complete()).isTrue();
-        assertThat(shrunk.scenario().size()).as("%s", told).isLessThanOrEqualTo(10);
+        assertThat(shrunk.scenario().size()).as("%s", progress).isLessThanOrEqualTo(10);
         assertThat(shrunk.scenario().scheduledFaults())
                 .extracting(scheduled -> scheduled.fault().isCrash())
                 .contains(true);
-        assertThat(told).isNotEmpty();
+        assertThat(progress).isNotEmpty();
         RunResult again = ScenarioText.read(ScenarioText.write(shrunk.scenario(), "small"))
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(again.hash()).isEqualTo(shrunk.result().hash());

@@ -27,7 +27,7 @@ class SweepTest {
 
     private static final long FROM = Long.getLong("sweep.from", 1);
 
-    private static final Sweep.Listener NOBODY = new Sweep.Listener() {};
+    private static final Sweep.Listener NO_LISTENER = new Sweep.Listener() {};
 
     @Test
     @DisplayName("of a few fixed seeds finds no violation")
@@ -74,7 +74,7 @@ class SweepTest {
     @Test
     @DisplayName("continues after a failure, and reports a violation")
     void keepsFailures() {
-        SweepResult result = new Sweep(new Sweep.Request(101, 8, 2), everyFifthFails(), NOBODY).run();
+        SweepResult result = new Sweep(new Sweep.Request(101, 8, 2), everyFifthFails(), NO_LISTENER).run();
 
         assertThat(result.seeds()).isEqualTo(8);
         assertThat(result.failures()).extracting(Failure::seed).containsExactly(105L);
@@ -87,7 +87,7 @@ class SweepTest {
     void stopsAtTheFirst() {
         Sweep.Request request = new Sweep.Request(101, 50, 3, true, Long.MAX_VALUE);
 
-        SweepResult result = new Sweep(request, everyFifthFails(), NOBODY).run();
+        SweepResult result = new Sweep(request, everyFifthFails(), NO_LISTENER).run();
 
         assertThat(result.seeds()).isEqualTo(5);
         assertThat(result.failures()).extracting(Failure::seed).containsExactly(105L);
@@ -95,11 +95,11 @@ class SweepTest {
 
     @Test
     @DisplayName("detects a seed whose run is not deterministic")
-    void noticesChance() {
+    void detectsNondeterminism() {
         AtomicLong other = new AtomicLong();
 
         SweepResult result = new Sweep(
-                        new Sweep.Request(1, 1, 1), seed -> new ClusterRun(other.incrementAndGet()).run(), NOBODY)
+                        new Sweep.Request(1, 1, 1), seed -> new ClusterRun(other.incrementAndGet()).run(), NO_LISTENER)
                 .run();
 
         assertThat(result.failures()).hasSize(1);
@@ -114,7 +114,7 @@ class SweepTest {
                         seed -> {
                             throw new IllegalStateException("not thought of");
                         },
-                        NOBODY)
+                        NO_LISTENER)
                 .run();
 
         assertThat(result.failures()).extracting(Failure::seed).containsExactly(1L, 2L);
@@ -126,7 +126,7 @@ class SweepTest {
     void noticesIdleness() {
         RunResult idle = new ClusterRun(1).run();
 
-        SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> idle, NOBODY).run();
+        SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> idle, NO_LISTENER).run();
 
         assertThat(result.verdict()).isEqualTo(Verdict.SHORT);
         assertThat(result.shortfalls()).isNotEmpty();
@@ -135,7 +135,7 @@ class SweepTest {
     @Test
     @DisplayName("starts no run after its time limit")
     void minds() {
-        SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NOBODY).run();
+        SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NO_LISTENER).run();
 
         assertThat(result.seeds()).isLessThan(3);
         assertThat(result.seeds() == 0 ? result.verdict() : Verdict.SHORT).isEqualTo(Verdict.SHORT);
@@ -150,7 +150,7 @@ class SweepTest {
 
     private static SweepResult sweep(long seeds) {
         System.out.printf("-Dsweep.from=%d -Dsweep.seeds=%d%n", FROM, seeds);
-        return new Sweep(new Sweep.Request(FROM, seeds, Runtime.getRuntime().availableProcessors()), NOBODY).run();
+        return new Sweep(new Sweep.Request(FROM, seeds, Runtime.getRuntime().availableProcessors()), NO_LISTENER).run();
     }
 
     private static Sweep.Engine everyFifthFails() {
@@ -174,16 +174,16 @@ class SweepTest {
                 Optional.of(new Violation("S1", "planted")));
     }
 
-    private static Sweep.Listener into(List<String> told) {
+    private static Sweep.Listener into(List<String> reported) {
         return new Sweep.Listener() {
             @Override
             public void onRun(RunResult result) {
-                told.add("run " + result.plan().seed());
+                reported.add("run " + result.plan().seed());
             }
 
             @Override
             public void onFailure(Failure failure) {
-                told.add("failure " + failure.seed());
+                reported.add("failure " + failure.seed());
             }
         };
     }

@@ -116,7 +116,7 @@ public final class HelloHandler {
     }
 
     private void accept(HttpExchange exchange, Hello hello) throws IOException {
-        if (stores.replaces(hello.sender())) {
+        if (stores.recordAndDetectChange(hello.sender())) {
             LOG.warn(
                     "{}: {} reconnected with a different store and has lost its log and votes; it does not count toward a quorum until it catches up",
                     self.node(),

@@ -16,7 +16,7 @@ final class KnownStores {
     private final Map<NodeId, Long> stores = new LinkedHashMap<>();
 
     /** Records a peer's store id, and returns whether it differs from the previous one. */
-    synchronized boolean replaces(NodeIdentity server) {
+    synchronized boolean recordAndDetectChange(NodeIdentity server) {
         if (stores.size() >= MAX_SERVERS && !stores.containsKey(server.node())) {
             return false;
         }

@@ -1,11 +1,11 @@
 package io.balsa.raft.explore;
 
 /** How the simulated runtime handles a Ready: correctly, or with a bug that the exploration must detect. */
-enum Habit {
+enum RuntimeBehaviour {
     /** Follows the contract of {@link io.balsa.raft.core.Ready}. */
     SOUND,
     /** Sends messages immediately that should wait for the sync. */
-    SPEAKS_BEFORE_SYNC,
+    SENDS_BEFORE_SYNC,
     /** Reports writes as durable as soon as they start. */
     BELIEVES_TOO_EARLY,
     /** Persists the term but not the vote. */

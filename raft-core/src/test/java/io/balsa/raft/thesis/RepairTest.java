@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * durability).
  */
 @DisplayName("A server that has lost acknowledged entries to corruption")
-class MendingTest {
+class RepairTest {
 
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
@@ -62,7 +62,7 @@ class MendingTest {
 
         @Test
         @DisplayName("it grants no vote, even to a candidate with a longer log than it ever had")
-        void votesForNobody() {
+        void grantsNoVote() {
             TestServer server = damaged(2);
 
             assertThat(votesFor(server, 3, at(1, 1))).isFalse();
@@ -72,7 +72,7 @@ class MendingTest {
 
         @Test
         @DisplayName("it grants no pre-vote")
-        void wouldNotEither() {
+        void grantsNoPreVote() {
             TestServer server = damaged(2);
 
             server.receives(new PreVote(3, THREE, TWO, at(9, 3)));
@@ -82,7 +82,7 @@ class MendingTest {
 
         @Test
         @DisplayName("it does not campaign, even on TimeoutNow")
-        void doesNotAsk() {
+        void doesNotCampaign() {
             TestServer server = damaged(2);
             server.waitsForDeadline();
             server.receives(new Heartbeat(2, ONE, TWO, 0, 1));
@@ -96,7 +96,7 @@ class MendingTest {
 
         @Test
         @DisplayName("it does not campaign even as the only voter, because committed entries would be lost")
-        void notAlone() {
+        void doesNotCampaignAsTheOnlyVoter() {
             TestServer server = Setup.cluster(1).log(1, 1, 2).currentTerm(2).server(1);
             server.isDamaged(2, 7);
 
@@ -114,7 +114,7 @@ class MendingTest {
 
         @Test
         @DisplayName("when a leader has resent the lost entries, and not before")
-        void givenBack() {
+        void endsWhenEntriesAreResent() {
             TestServer server = damaged(2);
 
             server.receives(append(2, at(1, 1), 0, run(2, 1, "x")));
@@ -127,7 +127,7 @@ class MendingTest {
 
         @Test
         @DisplayName("when a leader of a later term has sent a shorter log, which would have replaced the lost entries")
-        void replaced() {
+        void endsWhenEntriesAreReplaced() {
             TestServer server = damaged(2);
 
             server.receives(append(3, at(1, 1), 0, run(2, 3, "z")));
@@ -159,7 +159,7 @@ class MendingTest {
 
         @Test
         @DisplayName("its remaining log, in rejections and heartbeat replies")
-        void says() {
+        void reportsItsRemainingLog() {
             TestServer server = damaged(2);
 
             server.receives(append(2, at(3, 2), 0));
@@ -174,7 +174,7 @@ class MendingTest {
 
         @Test
         @DisplayName("no loss once it is repaired")
-        void isSilentThen() {
+        void reportsNoLossAfterTheRepair() {
             TestServer server = damaged(3);
             server.receives(append(2, at(2, 1), 0, run(3, 2, "y")));
             server.persists();
@@ -260,7 +260,7 @@ class MendingTest {
 
         @Test
         @DisplayName("does not promote it before it has caught up again")
-        void givesNoVote() {
+        void doesNotPromoteIt() {
             TestServer learning = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
                     .log(1, 1, 1)
                     .leader(1);
