@@ -134,7 +134,7 @@ final class Properties {
         int promised = logs.upTo(views[server].durable(), accepted.matchIndex());
         boolean same = logs.length(promised) == accepted.matchIndex() && logs.isPrefix(promised, leader.written());
         if (leader.leads(accepted.term()) && !same) {
-            throw new Violation("D3: n" + (server + 1) + " says " + accepted + " but its disk has "
+            throw new Violation("D3: n" + (server + 1) + " sends " + accepted + " but its disk has "
                     + logs.text(promised) + " and the leader " + logs.text(leader.written()));
         }
     }

@@ -247,7 +247,7 @@ final class Server {
             promise(accepted);
         }
         if (!kept && scope.listens()) {
-            throw new Violation("D3: " + self + " says " + message + " but its disk has " + onDisk + " "
+            throw new Violation("D3: " + self + " sends " + message + " but its disk has " + onDisk + " "
                     + logs.text(logs.of(durable)));
         }
         sent.add(message);

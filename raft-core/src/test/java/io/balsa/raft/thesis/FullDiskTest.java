@@ -90,7 +90,7 @@ class FullDiskTest {
         }
 
         assertThat(leader.takeSent(TimeoutNow.class)).extracting(TimeoutNow::to).containsExactly(TWO, THREE, TWO);
-        assertThat(leader.core().role()).as("until somebody does").isEqualTo(RaftRole.LEADER);
+        assertThat(leader.core().role()).as("until another server takes over").isEqualTo(RaftRole.LEADER);
     }
 
     @Test

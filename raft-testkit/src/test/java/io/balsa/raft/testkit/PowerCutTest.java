@@ -52,7 +52,7 @@ class PowerCutTest {
     }
 
     @Test
-    @DisplayName("and the disks ignore syncs, the test detects the loss")
+    @DisplayName("on disks that ignore syncs, the test detects the loss")
     void noticesAMissingSync() {
         Run run = new Run(20261122, false);
 

@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * One call of {@link OfflineStore#restoreGroups}. It opens the store once. Each group is first seeded and then given its forced
- * membership, and a repeated call reads from the store which of the two steps remain.
+ * Performs one call of {@link OfflineStore#restoreGroups}, and opens the store only once. Each group is restored in two
+ * steps: its snapshot is stored, and then its forced membership is appended. A call that is repeated after a crash
+ * finds out from the store which steps remain.
  */
 final class HostRestore {
 

@@ -171,7 +171,7 @@ final class AdminResultChecks {
             if (!tracker.wasCommitted(membership) || membership.isJoint()) {
                 throw new Violation(
                         "R6",
-                        "an operator asked to " + request.what() + " and got what is not committed: " + membership);
+                        "an operator asked to " + request.what() + " and got an uncommitted result: " + membership);
             }
             boolean wanted = !request.exact()
                     || request.target()

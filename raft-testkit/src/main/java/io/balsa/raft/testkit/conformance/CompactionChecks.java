@@ -34,7 +34,7 @@ final class CompactionChecks {
                     CompactionChecks::needsASnapshot),
             StoragePromise.of(
                     "compaction-may-be-repeated",
-                    "Compaction up to an index that is gone already does nothing.",
+                    "Compaction up to an index that is already compacted does nothing.",
                     CompactionChecks::mayBeRepeated),
             StoragePromise.of(
                     "log-goes-on-after-compaction",

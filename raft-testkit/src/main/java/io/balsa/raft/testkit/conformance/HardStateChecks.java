@@ -12,11 +12,11 @@ final class HardStateChecks {
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
                     "term-and-vote-are-kept",
-                    "The term and the vote that were written last, and synced, are found again.",
+                    "Open returns the term and vote that were last written and synced.",
                     HardStateChecks::areKept),
             StoragePromise.of(
                     "vote-ends-with-its-term",
-                    "A term that is written without a vote has none, whatever the vote of the term before.",
+                    "Writing a term without a vote clears the vote of the previous term.",
                     HardStateChecks::voteEndsWithItsTerm),
             StoragePromise.of(
                     "entries-do-not-touch-the-vote",

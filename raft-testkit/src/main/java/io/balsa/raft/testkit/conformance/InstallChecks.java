@@ -20,7 +20,7 @@ final class InstallChecks {
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
                     "installing-keeps-what-follows",
-                    "If the log has the last entry that the snapshot covers, what follows that entry stays.",
+                    "If the log has the snapshot's last entry, the entries after it are kept.",
                     InstallChecks::keepsLaterEntries),
             StoragePromise.of(
                     "installing-replaces-a-shorter-log",
@@ -49,7 +49,7 @@ final class InstallChecks {
                     InstallChecks::olderSnapshotsChangeNothing),
             StoragePromise.of(
                     "missing-snapshots-are-not-installed",
-                    "Installing a snapshot that is not there is refused with an IllegalArgumentException.",
+                    "Installing a missing snapshot is refused with an IllegalArgumentException.",
                     InstallChecks::missingSnapshotsAreNotInstalled),
             StoragePromise.of(
                     "opening-finishes-installing",
@@ -164,7 +164,7 @@ final class InstallChecks {
     private static void missingSnapshotsAreNotInstalled(StorageFixture fixture) {
         Expect.refusal(
                 IllegalArgumentException.class,
-                "Installing a snapshot that is not there",
+                "Installing a missing snapshot",
                 () -> fixture.storage().installSnapshot(announced(at(4, 2), "nowhere")));
         Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the position before the first entry");
     }

@@ -22,11 +22,11 @@ final class LogChecks {
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
                     "entries-are-kept",
-                    "Entries that were synced are found again, with their terms, kinds and payloads as they were appended.",
+                    "Synced entries survive a reopen with their terms, kinds and payloads.",
                     LogChecks::entriesAreKept),
             StoragePromise.of(
                     "any-size-is-kept",
-                    "Payloads of no bytes and of many megabytes, and runs of many entries, come back byte by byte.",
+                    "Empty payloads, multi-megabyte payloads and long runs are read back unchanged.",
                     LogChecks::anySizeIsKept),
             StoragePromise.of(
                     "last-position-is-told",

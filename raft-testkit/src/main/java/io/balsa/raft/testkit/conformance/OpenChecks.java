@@ -28,7 +28,7 @@ final class OpenChecks {
                     OpenChecks::newStoreIsEmpty),
             StoragePromise.of(
                     "store-id-is-kept",
-                    "A store keeps the id that it was made with; the id of a later opener is ignored.",
+                    "A store keeps the id that it was created with; the id passed to a later open is ignored.",
                     OpenChecks::storeIdIsKept),
             StoragePromise.of(
                     "founding-membership-is-kept",

@@ -27,7 +27,7 @@ final class ReadChecks {
                     ReadChecks::readsUnsyncedEntries),
             StoragePromise.of(
                     "reads-exactly-the-range",
-                    "A read returns the entries from the first to the last that were asked for, in runs without a gap, and"
+                    "A read returns the requested range of entries, in runs without a gap, and"
                             + " none before or after.",
                     ReadChecks::readsExactlyTheRange),
             StoragePromise.of(

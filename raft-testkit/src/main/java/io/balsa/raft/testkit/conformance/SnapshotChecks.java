@@ -26,8 +26,8 @@ final class SnapshotChecks {
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
                     "snapshots-are-kept",
-                    "A snapshot that was committed is found again, byte by byte, with its position, membership, size and"
-                            + " checksum; also one of no bytes, and a large one.",
+                    "A committed snapshot is read back unchanged, with its position, membership, size and"
+                            + " checksum; this includes empty and large snapshots.",
                     SnapshotChecks::snapshotsAreKept),
             StoragePromise.of(
                     "file-sets-are-kept",
@@ -35,7 +35,7 @@ final class SnapshotChecks {
                     SnapshotChecks::fileSetsAreKept),
             StoragePromise.of(
                     "snapshots-leave-the-log-alone",
-                    "Taking a snapshot drops no entry: that is for compaction.",
+                    "Taking a snapshot drops no entry; only compaction does.",
                     SnapshotChecks::snapshotsLeaveTheLogAlone),
             StoragePromise.of(
                     "newest-snapshot-is-told",
@@ -43,11 +43,11 @@ final class SnapshotChecks {
                     SnapshotChecks::newestSnapshotIsReported),
             StoragePromise.of(
                     "snapshots-are-read-from-anywhere",
-                    "A snapshot is read from any position on, as many bytes as fit, fewer only at its end, and 0 there.",
+                    "A snapshot read at any offset fills the buffer unless the snapshot ends, and returns 0 at the end.",
                     SnapshotChecks::snapshotsAreReadFromAnywhere),
             StoragePromise.of(
                     "missing-snapshots-are-not-opened",
-                    "Opening a snapshot that is not there returns nothing, also one of the same index and another term.",
+                    "Opening a missing snapshot returns empty, even if one has the same index and another term.",
                     SnapshotChecks::missingSnapshotsAreNotOpened),
             StoragePromise.of(
                     "unfinished-snapshots-are-invisible",
@@ -55,7 +55,7 @@ final class SnapshotChecks {
                     SnapshotChecks::unfinishedSnapshotsAreInvisible),
             StoragePromise.of(
                     "sinks-know-their-position",
-                    "The position of a sink is the number of its bytes.",
+                    "A sink's position is the number of bytes written to it.",
                     SnapshotChecks::sinksKnowTheirPosition),
             StoragePromise.of(
                     "one-sink-at-a-time",

@@ -21,7 +21,7 @@ final class TransferChecks {
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
                     "received-snapshots-are-kept",
-                    "A snapshot that was received whole and committed is found again, as it was announced.",
+                    "A fully received and committed snapshot survives a reopen and matches its metadata.",
                     TransferChecks::receivedSnapshotsAreKept),
             StoragePromise.of(
                     "transfers-go-on",
@@ -39,7 +39,7 @@ final class TransferChecks {
                     TransferChecks::transfersAreNotMixed),
             StoragePromise.of(
                     "unfinished-transfers-are-invisible",
-                    "A snapshot that was received in part, or not committed, is not there, also after a restart.",
+                    "A partly received or uncommitted snapshot is not visible, even after a restart.",
                     TransferChecks::unfinishedTransfersAreInvisible),
             StoragePromise.of(
                     "damaged-transfers-are-refused",

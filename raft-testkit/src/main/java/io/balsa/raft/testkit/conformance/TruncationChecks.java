@@ -15,8 +15,8 @@ final class TruncationChecks {
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
                     "appending-drops-what-follows",
-                    "Appending at an index at which the log has an entry drops that entry and all after it, and none"
-                            + " before it, also within a run.",
+                    "Appending at the index of an existing entry drops that entry and all after it, and none"
+                            + " before it, even within a run.",
                     TruncationChecks::appendingTruncates),
             StoragePromise.of(
                     "whole-log-can-be-dropped",

@@ -44,7 +44,10 @@ public enum Counter {
     SNAPSHOTS_STALE("snapshot install rejected as stale", 50),
     /** A chunk came from the current leader, to which the receiver had acknowledged entries after the snapshot. */
     SNAPSHOTS_BEHIND_TAIL("snapshot chunk behind the acknowledged tail", 2_000),
-    /** The same, and the snapshot ended above the receiver's commit index, so only the matching entry protects the tail. */
+    /**
+     * Like {@link #SNAPSHOTS_BEHIND_TAIL}, but the snapshot ended above the receiver's commit index, so only the
+     * matching entry protects the tail.
+     */
     SNAPSHOTS_INSIDE_TAIL("snapshot chunk inside the uncommitted, acked tail", 200),
     /** A transfer resumed from data received from another leader or before a crash. */
     SNAPSHOTS_RESUMED("snapshot interrupted and resumed", 50),
@@ -79,12 +82,12 @@ public enum Counter {
     REMOVED_SHOUTED("removed node kept shouting", 50),
     /** A member got a heartbeat from a leader that its membership lacks; once for each term. */
     LEADERS_UNKNOWN_TO_MEMBER("member met a leader outside its membership", 70),
-    /** The same for a node that is no member yet, whose seeds lack the leader. */
+    /** A joining node got a heartbeat from a leader that its seeds lack. */
     LEADERS_UNKNOWN_TO_JOINER("joiner met a leader outside its seeds", 200),
 
     /** A server restarted. */
     RESTARTS("restarts", 3_000),
-    /** Its storage cut a torn tail. */
+    /** A restart truncated a torn tail. */
     RESTARTS_TORN_TAIL("restarts with torn tail truncated", 300),
     /** Entries that had been written, and not synced, were gone. */
     RESTARTS_LOST_SUFFIX("restarts with lost un-synced suffix", 500),
@@ -123,9 +126,9 @@ public enum Counter {
     MESSAGES_TERMS_LATE("messages delivered >= 2 terms late", 500),
     /** A link let messages through in one direction and stopped some in the other. */
     ONE_WAY_PARTITIONS("one-way partitions", 100),
-    /** Two halves that share one server. */
+    /** The network was partitioned into two halves that share one server. */
     BRIDGES("bridge", 100),
-    /** Every server sees a majority, no two the same. */
+    /** The network was partitioned so that every server reaches a different majority. */
     RINGS("majorities ring", 100),
     /** A leader could neither send nor receive. */
     LEADERS_ISOLATED("leader isolated alone", 100),
@@ -181,29 +184,32 @@ public enum Counter {
 
     /** A durable state machine continued from its own position. */
     DATABASES_RESUMED("databases resumed at startup", 500),
-    /** It was beyond a corrupt log, and waited until the repaired log confirmed it. */
+    /** A database was ahead of a corrupt log, and waited until the repaired log confirmed its position. */
     DATABASES_HELD("databases resumed after a log repair", 10),
     /** A crash lost committed transactions, independently of the log. */
     DATABASE_TAILS_LOST("databases that lost transactions", 300),
-    /** It was another store's, ahead of the log or in conflict with it, and stayed unchanged. */
+    /**
+     * A database was refused and left unchanged: it belonged to another store, was ahead of the log, or conflicted with
+     * it.
+     */
     DATABASES_REFUSED("mismatched databases refused", 50),
     /** A divergence survived restarts, and a rebuild removed it. */
     DATABASES_QUARANTINED("diverged databases rebuilt", 20),
-    /** Entries were applied and not committed. */
+    /** A crash came after entries were applied to a database and before their transaction committed. */
     CRASHES_IN_TRANSACTION("crash in a database transaction", 50),
-    /** The database still had its old data and records. */
+    /** A crash in a restore left the database with its old data and Raft records. */
     CRASHES_BEFORE_RESTORE("crash in a restore: nothing changed yet", 50),
-    /** It had the old data and no records. */
+    /** A crash in a restore left the database with its old data and no Raft records. */
     CRASHES_WITHOUT_RECORDS("crash in a restore: records dropped", 50),
-    /** It had the new data, but not the new records. */
+    /** A crash in a restore left the database with its new data, but without the new Raft records. */
     CRASHES_WITH_RESTORED_DATA("crash in a restore: data replaced", 50),
-    /** It had both, and the node had not continued yet. */
+    /** A crash came after a restore had stored the new data and Raft records, and before the node continued. */
     CRASHES_AFTER_RESTORE("crash in a restore: records committed", 50),
     /** One call applied several commands. */
     BATCHES_APPLIED("batches applied", 1_000),
     /** A state machine produced the files of a snapshot. */
     FILE_SETS_CAPTURED("file sets captured", 1_000),
-    /** A state machine read them. */
+    /** A state machine was restored from the files of a snapshot. */
     FILE_SETS_RESTORED("file sets restored", 200),
     /** A restore hard-linked a stored file. */
     FILES_LINKED("snapshot files restored by link", 200),
@@ -215,9 +221,9 @@ public enum Counter {
     INVALID_FORWARDED("invalid commands refused after forwarding", 100),
     /** After the faults had ended, a minority of the voters was stopped and the others served (L8). */
     MINORITIES_STOPPED("minorities stopped after recovery", 500),
-    /** The same as soon as all nodes reported clean health (L9). */
+    /** A minority of the voters was stopped as soon as all nodes reported clean health, and the others served (L9). */
     MINORITIES_STOPPED_ON_HEALTH("minorities stopped on clean health", 200),
-    /** One in each seed. */
+    /** A liveness phase ran; each seed has one. */
     LIVENESS_RUN("liveness phases run", Counter.SEEDS),
     /** Liveness phases in which no progress was possible; must be fewer than one per hundred seeds. */
     LIVENESS_INCONCLUSIVE("liveness phases legit-inconclusive", 20, true);

@@ -15,7 +15,7 @@ import java.util.Set;
  */
 final class CounterHistory {
 
-    /** The id of commands that all look alike, so that a session cannot tell one client's from another's by its bytes. */
+    /** The id shared by commands with identical bytes, which only their session can distinguish. */
     static final long ANONYMOUS = 0;
 
     /** What had happened when an operation began: the highest count that a client had seen, and the number of restores. */
@@ -27,7 +27,7 @@ final class CounterHistory {
     private final Set<Long> claimedCounts = new HashSet<>();
     private final List<Long> restoredCounts = new ArrayList<>();
     private long commands;
-    private long anonymousCommands; // that were sent and not refused
+    private long anonymousCommands; // sent and not refused
     private long observed;
 
     Start now() {

@@ -8,8 +8,8 @@ import java.util.Optional;
  * @param process the client
  * @param input the request
  * @param output the response; empty if the outcome is unknown
- * @param begin the place of the invocation among all events of the history
- * @param end the place of the return; {@link #NEVER} if the outcome is unknown
+ * @param begin the position of the invocation among all events of the history
+ * @param end the position of the return; {@link #NEVER} if the outcome is unknown
  * @param invokedAt the time of the invocation, for display
  * @param returnedAt the time of the return; {@link #NEVER} if the outcome is unknown
  * @param guess a linearization hint: lower values come first, ties in invocation order; {@link #NEVER} for none. A

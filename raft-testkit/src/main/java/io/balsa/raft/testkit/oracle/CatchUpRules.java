@@ -72,7 +72,7 @@ final class CatchUpRules {
             if (!before.contains(id) || (!isExcused && voter.store().last() < needed)) {
                 throw new Violation(
                         "L6",
-                        leader.id + " gives " + id + " a vote at " + index + ", though that has entries up to "
+                        leader.id + " gives " + id + " a vote at " + index + ", although it has entries up to "
                                 + voter.store().last() + " only");
             }
         }

@@ -189,7 +189,7 @@ final class ElectionRules {
 
     private void checkTerm(RaftCore core, @Nullable Message message) {
         if (mustKeepTerm && core.currentTerm() != termBefore) {
-            throw new Violation("L4", self + " hears its leader and lets " + message + " move it to another term");
+            throw new Violation("L4", self + " has a live leader but lets " + message + " move it to another term");
         }
         mustKeepTerm = false;
         boolean isOld = message != null && message.term() < termBefore;

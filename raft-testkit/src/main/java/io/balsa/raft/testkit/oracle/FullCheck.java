@@ -74,7 +74,7 @@ final class FullCheck {
     private void checkOne(ServerView view) {
         if (!view.log.hasCommitted(view.commitIndex)) {
             throw new Violation(
-                    "S9", view.id + " does not have what it knows to be committed, up to " + view.commitIndex);
+                    "S9", view.id + " lacks entries below its own commit index " + view.commitIndex);
         }
         if (view.applied > view.commitIndex || view.commitIndex > view.log.last()) {
             throw new Violation("D6", view.id + " has applied " + view.applied + " of " + view.commitIndex);

@@ -32,7 +32,7 @@ final class LeaderWindows {
     private static final class Window {
         private final Deque<Batch> batches = new ArrayDeque<>();
         private long bytes;
-        private long acknowledgedIndex; // everything up to here has arrived
+        private long acknowledgedIndex; // all entries up to this index have arrived
 
         /** Adds a batch, unless it was acknowledged before the Ready was taken. */
         void add(long lastIndex, long size) {

@@ -89,7 +89,7 @@ final class MembershipRules {
                 : doMajoritiesMeet(before.voters().size(), after.voters().size(), common(before, after));
         if (!overlap) {
             throw new Violation(
-                    "M3", view.id + " has at " + row.index() + " " + after + " after " + before + ": both may decide");
+                    "M3", view.id + " has at " + row.index() + " " + after + " after " + before + ": the two allow disjoint quorums");
         }
     }
 

@@ -39,7 +39,7 @@ final class MessageChecks implements Message.Handler {
     private void requireTerm(Message message) {
         if (sender.store().term() < message.term()) {
             throw new Violation(
-                    "D3", message + " but on disk is " + sender.store().state());
+                    "D3", message + " but its disk has " + sender.store().state());
         }
     }
 
@@ -47,7 +47,7 @@ final class MessageChecks implements Message.Handler {
         requireTerm(message);
         if (!sender.store().votedFor(candidate, message.term())) {
             throw new Violation(
-                    "D3", message + " but on disk is " + sender.store().state());
+                    "D3", message + " but its disk has " + sender.store().state());
         }
     }
 
@@ -140,7 +140,7 @@ final class MessageChecks implements Message.Handler {
         StoreView store = sender.store();
         long index = reply.matchIndex();
         if (store.last() < index && store.log.last() < index) {
-            throw new Violation("D3", reply + " but on disk are " + store.last() + " entries");
+            throw new Violation("D3", reply + " but its disk has " + store.last() + " entries");
         }
         if (receiver.leads(reply.term()) && !isOnDisk(index, receiver.log)) {
             throw new Violation("D3", reply + " but the entries on disk differ from that leader's");
@@ -180,7 +180,7 @@ final class MessageChecks implements Message.Handler {
         committedLog.requireSnapshot(request.snapshot(), "a snapshot that " + sender.id + " sends");
         if (request.snapshot().index() > sender.store().covered()) {
             throw new Violation(
-                    "D3", request + " but on disk is " + sender.store().snapshot());
+                    "D3", request + " but its disk has " + sender.store().snapshot());
         }
     }
 

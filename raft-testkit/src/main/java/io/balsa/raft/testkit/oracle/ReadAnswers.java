@@ -46,7 +46,7 @@ final class ReadAnswers {
             if (message instanceof ReadReply reply && reply.term() == ready.term()) {
                 requireOwnCommit(view, reply.term());
                 if (reply.index() > view.commitIndex) {
-                    throw new Violation("R2", reply + " but committed is " + view.commitIndex);
+                    throw new Violation("R2", reply + " exceeds the commit index " + view.commitIndex);
                 }
             }
         }
@@ -81,7 +81,7 @@ final class ReadAnswers {
     private static void requireOwnCommit(ServerView view, long term) {
         if (view.log.termAt(view.commitIndex) != term) {
             throw new Violation(
-                    "R2", view.id + " answers reads in term " + term + " before it knows what is committed");
+                    "R2", view.id + " serves reads in term " + term + " before it has committed an entry of that term");
         }
     }
 
@@ -105,7 +105,7 @@ final class ReadAnswers {
         if (clocksAreWithinBounds && isHeld && committedLog.lastCommitTerm() > view.leaseTerm) {
             throw new Violation(
                     "R3",
-                    view.id + " reads by its lease of term " + view.leaseTerm + ", and something is committed in term "
+                    view.id + " reads by its lease of term " + view.leaseTerm + ", although an entry is committed in term "
                             + committedLog.lastCommitTerm());
         }
     }

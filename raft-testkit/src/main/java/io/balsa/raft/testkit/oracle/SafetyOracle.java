@@ -421,7 +421,7 @@ public final class SafetyOracle {
         long hash = EntryHashes.mix(committedLog.hashAt(index - 1), EntryHashes.of(run, index));
         if (index <= view.applied || run.term() != committedLog.termAt(index) || hash != committedLog.hashAt(index)) {
             throw new Violation(
-                    "S5", id + " applies at " + index + ", after " + view.applied + ", another entry than is due");
+                    "S5", id + " applies at " + index + ", after " + view.applied + ", an entry other than the expected one");
         }
         view.applied = index;
         if (!committedLog.agreeOnResult(index, EntryHashes.of(result))) {
@@ -441,7 +441,7 @@ public final class SafetyOracle {
         } else if (message instanceof RequestVote request
                 && request.transfer()
                 && !handovers.contains(new Handover(request.term() - 1, request.from()))) {
-            throw new Violation("L4", request + ", but no leader of the term before has asked it to lead");
+            throw new Violation("L4", request + ", but no leader of the previous term sent it TimeoutNow");
         }
         if (view.elections.isPresent()) {
             view.elections.get().onSent(message);

@@ -35,7 +35,10 @@ final class SnapshotRules {
         captured = Optional.of(view.applied);
     }
 
-    /** Its own snapshot is durable. The label must be what the state machine had applied when it was captured (S5). */
+    /**
+     * A snapshot that the server took is durable. The label must be what the state machine had applied when it was
+     * captured (S5).
+     */
     void onTaken(SnapshotInfo snapshot) {
         committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");
         long appliedAtCapture = captured.orElse(-1L);
@@ -45,7 +48,7 @@ final class SnapshotRules {
         if (!isOfCaptured) {
             throw new Violation(
                     "S5",
-                    view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture + " of " + view.commitIndex);
+                    view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture + " and committed " + view.commitIndex);
         }
         view.store().publish(snapshot);
     }
@@ -62,8 +65,8 @@ final class SnapshotRules {
         if (snapshot.index() > view.store().covered() || snapshot.index() > view.commitIndex) {
             throw new Violation(
                     "S5",
-                    view.id + " is restored from a " + snapshot + ", but on its disk is "
-                            + view.store().snapshot() + ", and committed " + view.commitIndex);
+                    view.id + " is restored from a " + snapshot + ", but its disk has "
+                            + view.store().snapshot() + ", and its commit index is " + view.commitIndex);
         }
         if (snapshot.index() <= view.applied) {
             throw new Violation("D1", view.id + " has applied " + view.applied + " and goes back to a " + snapshot);
@@ -81,7 +84,7 @@ final class SnapshotRules {
 
     private void onNotified(SnapshotInfo snapshot) {
         if (snapshot.index() > view.store().covered()) {
-            throw new Violation("D3", view.id + " counts on a " + snapshot + ", which is not on its disk");
+            throw new Violation("D3", view.id + " relies on a " + snapshot + ", which is not on its disk");
         }
         notified = Math.max(notified, snapshot.index());
     }
@@ -118,7 +121,7 @@ final class SnapshotRules {
             throw new Violation(
                     "D6",
                     view.id + " drops entries up to " + dropped + ", so that its log begins after " + base
-                            + "; its snapshot is of " + covered + ", committed is " + ready.commitIndex());
+                            + "; its snapshot ends at " + covered + ", and its commit index is " + ready.commitIndex());
         }
         if (base < baseIndex) {
             throw new Violation("D1", view.id + " has dropped entries up to " + baseIndex + " and has them again");

@@ -53,7 +53,7 @@ final class StartRules {
         if (base.index() > covered() || base.term() != committedLog.termAt(base.index())) {
             throw new Violation(
                     "D6",
-                    view.id + " has found a log that begins after " + base + ", and no snapshot of what was before");
+                    view.id + " has found a log that begins after " + base + ", and no snapshot of the earlier entries");
         }
     }
 

@@ -359,7 +359,7 @@ public final class RegisterWorkload implements Workload {
                 ledger.answers().count(Kind.READ_REFUSED);
             } else if (machine.lastIndex() < least) {
                 throw new Violation(
-                        "R2", "a server has applied " + machine.lastIndex() + " and says that it has " + least);
+                        "R2", "a server has applied " + machine.lastIndex() + " but reports " + least);
             } else {
                 ledger.answers().count(Kind.READ_LOCALLY);
             }

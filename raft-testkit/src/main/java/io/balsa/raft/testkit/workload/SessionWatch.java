@@ -46,7 +46,7 @@ final class SessionWatch {
         }
         if (bytes.equals(NEVER)) {
             throw new Violation(
-                    "R4", "a number was used before, and yet its new command is applied: " + describe(command));
+                    "R4", "a command with a reused sequence number is applied: " + describe(command));
         }
     }
 
@@ -66,14 +66,14 @@ final class SessionWatch {
                 || refusal.equals(Optional.of(SessionRefusal.SESSION_EXPIRED));
         if (!same && !refused) {
             throw new Violation(
-                    "R4", "a request was carried out at " + first.index() + ", came again, and got " + again);
+                    "R4", "a request was applied at " + first.index() + ", was retried, and got " + again);
         }
     }
 
     /** Checks the reply to a different command with a used sequence number. */
     static void requireRefusal(SessionAnswer answer) {
         if (refusalOf(answer).isEmpty()) {
-            throw new Violation("R4", "a command with a number that another had already got " + answer);
+            throw new Violation("R4", "a command with a reused sequence number got " + answer);
         }
     }
 

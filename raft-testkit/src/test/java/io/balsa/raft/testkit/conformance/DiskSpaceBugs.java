@@ -54,7 +54,7 @@ final class DiskSpaceBugs {
                     try {
                         super.installSnapshot(snapshot);
                     } catch (StorageFullException e) {
-                        // and the log continues as if the snapshot covered it
+                        // swallows the error, so the log continues as if the snapshot were installed
                     }
                 }
             }),

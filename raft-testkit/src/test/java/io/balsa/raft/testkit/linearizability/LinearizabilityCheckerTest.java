@@ -24,31 +24,31 @@ class LinearizabilityCheckerTest {
                 history("one after the other", """
                         |-put 1-|           |-get 2-|
                                   |-put 2-|"""),
-                history("a read beside a write that sees it, or does not", """
+                history("a read that may or may not see a concurrent write", """
                         |-----put 1-----|
                          |-get 1-|
                          |-get none-|"""),
                 history("a read that returns before the write it sees", """
                         |------put 1-------|
                          |-get 1-| |-get 1-|"""),
-                history("writes side by side, in the order that reads see", """
+                history("concurrent writes, in the order that reads see", """
                         |-put 1-|
                         |-put 2-|
                                   |-get 1-| |-get 1-|"""),
-                history("writes side by side, in the other order", """
+                history("concurrent writes, in the other order", """
                         |-put 1-|
                         |-put 2-|
                                   |-get 2-| |-get 2-|"""),
-                history("writes side by side, seen one after the other by two clients", """
+                history("concurrent writes, seen one after the other by two clients", """
                         |------------put 1----------|
                         |------------put 2----------|
                          |-get 1-|
                                   |-get 2-| |-get 2-|"""),
-                history("a write of long ago that takes effect last", """
+                history("a long-running write that takes effect last", """
                         |-------------------put 1-------------------|
                          |-put 2-| |-get 2-| |-put 3-| |-get 3-|
                                                                   |-get 1-|"""),
-                history("a failed cas beside the write that would have let it succeed", """
+                history("a failed cas concurrent with the write that would have let it succeed", """
                         |---put 1---|
                         |-cas 1 2 no-| |-get 1-|"""),
                 history("two cas of which one succeeds", """
@@ -59,7 +59,7 @@ class LinearizabilityCheckerTest {
                                   |-cas 2 1 ok-| |-get 1-|"""),
                 history("a cas that creates and one that deletes", """
                         |-cas none 1 ok-| |-get 1-| |-cas 1 none ok-| |-get none-|"""),
-                history("a delete beside a read", """
+                history("a delete concurrent with a read", """
                         |-put 1-| |---del---|
                                   |-get 1-|  |-get none-|"""),
                 history("an unknown write seen at once", """
@@ -85,16 +85,16 @@ class LinearizabilityCheckerTest {
                                             |-get 1-| |-put 2-| |-get 1-|"""),
                 history("an unknown delete", """
                         |-put 1-| |-del-? |-get 1-| |-get none-|"""),
-                history("reads that nobody answered", """
+                history("reads without a response", """
                         |-get-? |-put 1-| |-get-? |-get 1-|"""),
-                history("registers apart", """
+                history("independent registers", """
                         |-put 1-|    |-get none @y-|
                         |-put 2 @y-?                 |-get 1-| |-get 2 @y-|"""));
     }
 
     static List<Arguments> notLinearizable() {
         return List.of(
-                history("a value that nobody wrote", "|-put 1-| |-get 2-|"),
+                history("a value that was never written", "|-put 1-| |-get 2-|"),
                 history("a value before it is written", """
                         |-get 1-|
                                   |-put 1-|"""),
@@ -107,7 +107,7 @@ class LinearizabilityCheckerTest {
                 history("an update of one client lost after the other's", """
                         |-put 1-|           |-get 1-|
                                   |-put 2-|"""),
-                history("a read that goes back behind another client's", """
+                history("a read that returns an older value than another client's earlier read", """
                         |---------put 1---------|
                          |-get 1-|
                                    |-get none-|"""),

@@ -37,7 +37,7 @@ class ShrinkerTest {
     void minimizes() {
         RunResult failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
-        assertThat(failed.violation()).as("without any strike").isEmpty();
+        assertThat(failed.violation()).as("without any fault").isEmpty();
         List<String> progress = new ArrayList<>();
 
         Shrinker.Shrunk shrunk = shrinker(2_000, progress).shrink(failing()).orElseThrow();

@@ -131,7 +131,10 @@ public final class StandaloneServer {
         return JdkThreads.failureOf(dispatchers);
     }
 
-    /** These limits apply to every JDK server in the JVM, so also to one that the transport is mounted in. */
+    /**
+     * Warns of system properties that would end streams. They apply to every JDK server in the JVM, including one that
+     * the transport is mounted in.
+     */
     public static void warnOfRequestLimits() {
         for (String property : REQUEST_LIMITS) {
             String value = System.getProperty(property);
