@@ -55,6 +55,7 @@ final class TidyTest {
 
     /** One that is no longer needed fails its rule, so this list only gets shorter. */
     private static final List<Exemption> EXEMPTIONS = List.of(
+            new Exemption("wording", "storage/file/Recovery.java", "declares the released names Mending and mending"),
             new Exemption("printing", "event/StreamLines.java", "a log of events that users want on their console"),
             new Exemption(
                     "printing",
@@ -63,6 +64,10 @@ final class TidyTest {
 
     private static final List<SourceFile> MAIN = SourceFile.ofAllModules("src/main/java");
     private static final List<SourceFile> TESTS = SourceFile.ofAllModules("src/test/java");
+
+    /** The consensus core, storage, transport and testkit. */
+    private static final Pattern PLAINLY_WORDED = Pattern.compile(
+            "raft-testkit/|/raft/" + "(core|message|cluster|session|divergence|thesis|explore|storage|transport)/");
 
     /** Lets one file break one rule, for a reason that convinces a reader. */
     private record Exemption(String rule, String file, String reason) {}
@@ -115,6 +120,25 @@ final class TidyTest {
     void nothingIsLeftToDo() {
         Pattern open = Pattern.compile("\\b(TO[D]O|FIX[M]E|X[X]X)\\b|@[a]uthor\\b");
         holdForText("open end", everything(), line -> open.matcher(line).find());
+    }
+
+    @Test
+    @DisplayName("of the core, storage, transport and testkit name the actor, and say repair instead of mend")
+    void wordingIsPlain() {
+        Pattern banned =
+                Pattern.compile("[Ww]hoever|[Nn]obody|[Ss]omebody|WHOEVER|NOBODY|SOMEBODY|\\bmend|Mend|(?<![A-Z])MEND");
+        // Released API, the name of a stored file, and counters whose names are keys in a sweep's output.
+        Pattern released = Pattern.compile("mendFromPeers|Recovery\\.Mending|\\.mending\\(|\"mending[\"-]"
+                + "|(LOGS|SNAPSHOTS)_MENDED|MENDING_INTERRUPTED");
+        List<SourceFile> files = everything().stream()
+                .filter(file -> PLAINLY_WORDED.matcher(file.path()).find())
+                .toList();
+
+        assertThat(files).isNotEmpty();
+        holdForText(
+                "wording",
+                files,
+                line -> banned.matcher(released.matcher(line).replaceAll("")).find());
     }
 
     @Test
