@@ -7,7 +7,7 @@ package io.balsa.raft.core;
  */
 final class Lease {
 
-    private static final int ROUNDS = 4096; // outstanding rounds, if every duty cycle brings reads
+    private static final int ROUNDS = 4096; // enough even if reads start a round in every duty cycle
     private static final int HOSTED_ROUNDS = 64; // beyond these, a read falls back to a quorum round
 
     private final long nanos;

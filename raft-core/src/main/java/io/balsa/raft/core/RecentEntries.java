@@ -77,7 +77,10 @@ final class RecentEntries {
                 && index <= runs.get(runs.size() - 1).lastIndex();
     }
 
-    /** The entries from an index that is {@linkplain #holds held} up to another, as far as they {@linkplain #fit fit}. */
+    /**
+     * Returns the entries from {@code index}, which must be {@linkplain #holds cached}, to {@code toIndex}, limited to
+     * {@code maxBytes} as by {@link #fit}.
+     */
     List<EntryRun> from(long index, long toIndex, long maxBytes) {
         assert holds(index) : index + " is not held";
         EntryRun newest = runs.get(runs.size() - 1);

@@ -27,7 +27,10 @@ final class RepairBound {
         this.log = core.log();
     }
 
-    /** Asks at most once per election timeout, because an older leader logs each request that it drops. */
+    /**
+     * Asks the leader for its last position, at most once per election timeout: a leader that runs an older release
+     * does not know the request, and logs each one that it drops.
+     */
     void ask(NodeId leader) {
         Asked last = asked;
         boolean due =

@@ -37,7 +37,7 @@ class Section3_8_PersistenceTest {
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
 
-    static Stream<Message> whatIsAnsweredByAPromise() {
+    static Stream<Message> requestsThatNeedAWrite() {
         return Stream.of(
                 new RequestVote(7, ONE, TWO, at(2, 1)),
                 new RequestVote(7, ONE, TWO, LogPosition.ZERO),

@@ -60,7 +60,8 @@ class Section5_SnapshotsTest {
     /** The offsets and lengths of the chunks that were sent. */
     private static List<String> chunks(TestServer leader) {
         return leader.takeSent(InstallSnapshot.class).stream()
-                .map(snapshotChunk -> snapshotChunk.offset() + "+" + snapshotChunk.data().size())
+                .map(snapshotChunk ->
+                        snapshotChunk.offset() + "+" + snapshotChunk.data().size())
                 .toList();
     }
 
@@ -288,7 +289,8 @@ class Section5_SnapshotsTest {
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(snapshotChunk -> assertThat(snapshotChunk.snapshot().index()).isEqualTo(6));
+                .satisfies(snapshotChunk ->
+                        assertThat(snapshotChunk.snapshot().index()).isEqualTo(6));
     }
 
     @Test
@@ -326,7 +328,8 @@ class Section5_SnapshotsTest {
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(snapshotChunk -> assertThat(snapshotChunk.snapshot().index()).isEqualTo(5));
+                .satisfies(snapshotChunk ->
+                        assertThat(snapshotChunk.snapshot().index()).isEqualTo(5));
     }
 
     @Test

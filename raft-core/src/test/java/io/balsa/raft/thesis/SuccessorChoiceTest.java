@@ -11,7 +11,7 @@ import static io.balsa.raft.thesis.Operator.id;
 import static io.balsa.raft.thesis.Operator.member;
 import static io.balsa.raft.thesis.Operator.refusal;
 import static io.balsa.raft.thesis.Operator.transfer;
-import static io.balsa.raft.thesis.Operator.transferToAnybody;
+import static io.balsa.raft.thesis.Operator.transferToAnyVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -96,7 +96,7 @@ class SuccessorChoiceTest {
     @ParameterizedTest
     @CsvSource({"DRAINING", "BEHIND", "UNABLE"})
     void withoutATargetTheNextVoterReplacesOneThatIsNotReady(Readiness readiness) {
-        transferToAnybody(leader);
+        transferToAnyVoter(leader);
 
         report(2, readiness);
         answer(leader, 3);
@@ -106,7 +106,7 @@ class SuccessorChoiceTest {
 
     @Test
     void aPreferredVoterThatIsSilentIsAwaitedOnlyBriefly() {
-        transferToAnybody(leader);
+        transferToAnyVoter(leader);
         answer(leader, 3);
         assertThat(asked()).isEmpty();
 
@@ -117,7 +117,7 @@ class SuccessorChoiceTest {
 
     @Test
     void aDrainingVoterIsTheLastResort() {
-        transferToAnybody(leader);
+        transferToAnyVoter(leader);
 
         report(2, Readiness.BEHIND);
         report(3, Readiness.DRAINING);
@@ -127,7 +127,7 @@ class SuccessorChoiceTest {
 
     @Test
     void theNextVoterIsAskedIfTheFirstDoesNotTakeOver() {
-        transferToAnybody(leader);
+        transferToAnyVoter(leader);
         answer(leader, 2);
         leader.waits(ELECTION_TIMEOUT / 2);
         answer(leader, 3);

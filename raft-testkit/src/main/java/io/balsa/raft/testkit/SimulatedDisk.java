@@ -123,7 +123,7 @@ public final class SimulatedDisk implements Disk {
 
     /** The part of an operation that completes while the power fails. */
     interface PartialOperation {
-        void breathe(double part) throws IOException;
+        void carryOutPart(double part) throws IOException;
     }
 
     private static final int MAX_STALE_FILES = 8;
@@ -299,7 +299,7 @@ public final class SimulatedDisk implements Disk {
             faults.before(operation, file);
         } catch (PowerCut cut) {
             try {
-                last.breathe(cut.carriedOut);
+                last.carryOutPart(cut.carriedOut);
             } catch (IOException e) {
                 cut.addSuppressed(e);
             }

@@ -418,8 +418,8 @@ public final class FileStorage implements Storage {
          */
         @Deprecated
         @SuppressWarnings("InlineMeSuggester")
-        public Builder mendFromPeers(boolean mend) {
-            return repairFromPeers(mend);
+        public Builder mendFromPeers(boolean repair) {
+            return repairFromPeers(repair);
         }
 
         /**

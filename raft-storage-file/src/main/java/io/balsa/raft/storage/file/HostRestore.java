@@ -84,7 +84,8 @@ final class HostRestore {
     private boolean isForced(StoredState state, SnapshotInfo snapshot) {
         return state.last().index() == snapshot.index() + 1
                 && state.memberships().size() == 1
-                && Arrays.equals(state.memberships().get(0).data(), OfflineStore.forcedEntry(soleVoter, state.identity()));
+                && Arrays.equals(
+                        state.memberships().get(0).data(), OfflineStore.forcedEntry(soleVoter, state.identity()));
     }
 
     private void restore(SharedStore store, int group, SnapshotInfo snapshot, OfflineStore.GroupContents contents)

@@ -31,8 +31,8 @@ final class SequenceDiagram implements Trace {
     }
 
     @Override
-    public void log(long nanos, MessageEvent passage, Message message) {
-        String arrow = switch (passage) {
+    public void log(long nanos, MessageEvent messageEvent, Message message) {
+        String arrow = switch (messageEvent) {
             case DELIVERED -> "->>";
             case LOST, STOPPED -> "-x";
             case SENT, REPEATED -> "";

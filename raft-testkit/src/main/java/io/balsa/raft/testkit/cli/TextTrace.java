@@ -21,9 +21,9 @@ final class TextTrace implements Trace {
     }
 
     @Override
-    public void log(long nanos, MessageEvent passage, Message message) {
+    public void log(long nanos, MessageEvent messageEvent, Message message) {
         if (messages) {
-            switch (passage) {
+            switch (messageEvent) {
                 case SENT -> log(nanos, "server " + message.from().value(), "says " + message);
                 case DELIVERED -> log(nanos, "server " + message.to().value(), "hears " + message);
                 case LOST -> log(nanos, "network", "loses " + message);

@@ -34,8 +34,8 @@ final class LivenessPhase {
 
     static final int BOUND = 20; // in maximum election timeouts
     private static final long LONGEST_STALL_NANOS = 10_000_000_000L;
-    private static final int STABLE = 50;
-    private static final int SERVED = 10;
+    private static final int STABLE_TIMEOUTS = 50;
+    private static final int REQUESTS_TO_SERVE = 10;
 
     private final ClusterRun run;
     private final long boundNanos;
@@ -61,10 +61,10 @@ final class LivenessPhase {
             return;
         }
         isolateCore();
-        run.clients().forEach(client -> client.turnTo(core));
+        run.clients().forEach(client -> client.directTo(core));
         elect();
         serve();
-        agree(() -> membersOf(core), "the core");
+        requireConvergence(() -> membersOf(core), "the core");
         if (run.plan().timing().stability()
                 && run.plan().config().preVote()
                 && run.plan().config().checkQuorum()) {
@@ -76,7 +76,7 @@ final class LivenessPhase {
         heal();
         MinorityRules minority = new MinorityRules(run, boundNanos);
         minority.checkOnCleanHealth();
-        agree(() -> membersOf(supervisor.startable()), "everybody");
+        requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
         requireAllAnswered();
         if (draws.chance(0.2)) {
             stayDespiteDisruptiveServer();
@@ -102,8 +102,9 @@ final class LivenessPhase {
      * Chooses the core: intact servers that include an electable one and form a quorum in every membership that may
      * still take effect, and possibly more servers.
      *
-     * <p>Returns false if there is no such set. That includes the case where a learner holds an uncommitted entry from
-     * a server that is no longer intact, and its vote is needed in a membership that it does not know.
+     * <p>Returns false if there is no such set. For example, a learner may hold an uncommitted entry from a server that
+     * has since lost data. The cluster is then stuck if it needs the learner's vote in a membership that the learner
+     * has not received.
      */
     private boolean chooseCore() {
         List<SimulatedServer> others = new ArrayList<>();
@@ -178,10 +179,10 @@ final class LivenessPhase {
      */
     private boolean mayKeepSending() {
         Set<ActionKind> acts = run.plan().operatorProfile().acts();
-        boolean eager = acts.contains(ActionKind.PRIORITIZE)
+        boolean prioritiesMayDiffer = acts.contains(ActionKind.PRIORITIZE)
                 || acts.contains(ActionKind.SEVERAL)
                 || acts.contains(ActionKind.ILLEGAL);
-        return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !eager);
+        return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !prioritiesMayDiffer);
     }
 
     private void elect() {
@@ -200,8 +201,8 @@ final class LivenessPhase {
     /** Restarts the clients and directs them to the core, which must serve them. */
     private void serve() {
         Answers answers = run.workload().ledger().answers();
-        long writes = answers.of(Answers.Kind.ACKNOWLEDGED) + SERVED;
-        long reads = answers.of(Answers.Kind.READ) + SERVED;
+        long writes = answers.of(Answers.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
+        long reads = answers.of(Answers.Kind.READ) + REQUESTS_TO_SERVE;
         boolean served = run.passUntil(
                 () -> answers.of(Answers.Kind.ACKNOWLEDGED) >= writes && answers.of(Answers.Kind.READ) >= reads,
                 boundNanos);
@@ -209,7 +210,7 @@ final class LivenessPhase {
     }
 
     /** Checks that these servers converge on the same applied index and state. */
-    private void agree(Supplier<List<SimulatedServer>> all, String actor) {
+    private void requireConvergence(Supplier<List<SimulatedServer>> all, String actor) {
         run.clients().forEach(SimulatedClient::stop);
         boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
         require("L3", agreed, actor + " does not converge, " + describeProgress(all.get()));
@@ -217,11 +218,14 @@ final class LivenessPhase {
         Object state = null;
         for (SimulatedServer server : all.get()) {
             Optional<StateMachine> machine = server.machine();
-            Object its = machine.map(run.workload()::stateOf).orElseThrow();
+            Object ownState = machine.map(run.workload()::stateOf).orElseThrow();
             server.node()
-                    .ifPresent(node -> require("S5", node.divergences().isEmpty(), "wrong: " + node.divergences()));
-            require("L3", state == null || state.equals(its), server + " holds " + its + " and another " + state);
-            state = its;
+                    .ifPresent(node -> require("S5", node.divergences().isEmpty(), "diverged: " + node.divergences()));
+            require(
+                    "L3",
+                    state == null || state.equals(ownState),
+                    server + " holds " + ownState + " and another " + state);
+            state = ownState;
         }
         run.clients().forEach(SimulatedClient::start);
     }
@@ -257,18 +261,18 @@ final class LivenessPhase {
      * a follower. The leader must stay in place.
      */
     private void sendFalseDeathReports(SimulatedServer leader) {
-        Draws chance = Draws.stream(run.plan().seed(), "rumours");
+        Draws reportDraws = Draws.stream(run.plan().seed(), "rumours");
         List<SimulatedServer> others = new ArrayList<>(run.servers());
         others.remove(leader);
-        if (others.isEmpty() || chance.nextBoolean()) {
+        if (others.isEmpty() || reportDraws.nextBoolean()) {
             return;
         }
-        SimulatedServer misled = others.get(chance.nextInt(others.size()));
-        SimulatedServer buried = others.get(chance.nextInt(others.size()));
-        for (int i = 0; i < STABLE; i++) {
-            run.world().in(chance.nextLong(STABLE * run.plan().electionTimeoutMaxNanos()), () -> {
+        SimulatedServer misled = others.get(reportDraws.nextInt(others.size()));
+        SimulatedServer reportedGone = others.get(reportDraws.nextInt(others.size()));
+        for (int i = 0; i < STABLE_TIMEOUTS; i++) {
+            run.world().in(reportDraws.nextLong(STABLE_TIMEOUTS * run.plan().electionTimeoutMaxNanos()), () -> {
                 run.network().reportGone(misled.number(), leader.id());
-                run.servers().forEach(server -> run.network().reportGone(server.number(), buried.id()));
+                run.servers().forEach(server -> run.network().reportGone(server.number(), reportedGone.id()));
             });
         }
     }
@@ -298,7 +302,7 @@ final class LivenessPhase {
 
     private boolean losesLeadership(SimulatedServer leader) {
         long term = leader.term();
-        long stable = STABLE * run.plan().electionTimeoutMaxNanos();
+        long stable = STABLE_TIMEOUTS * run.plan().electionTimeoutMaxNanos();
         return run.passUntil(() -> !leader.leads() || leader.term() != term, stable);
     }
 
@@ -321,8 +325,8 @@ final class LivenessPhase {
             answered = run.passUntil(allAnswered, boundNanos);
         }
         require("A1", answered, "a client request never completes");
-        boolean answered = run.passUntil(() -> !run.operator().isWaitingFor(membersOf(all)), boundNanos);
-        require("A1", answered, "an admin request never completes");
+        boolean adminAnswered = run.passUntil(() -> !run.operator().isWaitingFor(membersOf(all)), boundNanos);
+        require("A1", adminAnswered, "an admin request never completes");
         run.clients().forEach(SimulatedClient::start);
     }
 
@@ -338,9 +342,10 @@ final class LivenessPhase {
                 "the servers do not converge even with idle clients");
         awaitDisks(supervisor.startable());
         Optional<SimulatedServer> leader = run.nemesis().leader();
-        List<SimulatedServer> others = votersBut(leader);
-        boolean minded = run.plan().config().preVote() || run.plan().config().checkQuorum();
-        if (leader.isEmpty() || others.isEmpty() || !minded) {
+        List<SimulatedServer> others = votersExcept(leader);
+        boolean guardsAgainstDisruption =
+                run.plan().config().preVote() || run.plan().config().checkQuorum();
+        if (leader.isEmpty() || others.isEmpty() || !guardsAgainstDisruption) {
             return;
         }
         SimulatedServer deaf = others.get(draws.nextInt(others.size()));
@@ -361,7 +366,7 @@ final class LivenessPhase {
                 run.tracker().committed(), other -> !other.equals(server) && !integrity.cannotStart(other));
     }
 
-    private List<SimulatedServer> votersBut(Optional<SimulatedServer> leader) {
+    private List<SimulatedServer> votersExcept(Optional<SimulatedServer> leader) {
         Membership membership = run.tracker().committed();
         List<SimulatedServer> others = new ArrayList<>(supervisor.startable());
         others.removeIf(server ->
@@ -372,7 +377,7 @@ final class LivenessPhase {
     private void heal() {
         run.world().log("recovery", () -> "for all");
         run.network().endFaults();
-        run.clients().forEach(SimulatedClient::turnToAll);
+        run.clients().forEach(SimulatedClient::directToAll);
         supervisor.bringBack();
     }
 

@@ -41,7 +41,7 @@ final class MinorityRules {
     void checkOnCleanHealth() {
         if (draws.chance(0.4) && members().stream().noneMatch(integrity::cannotStart) && awaitCleanHealth()) {
             stopMinority("L9", Counter.MINORITIES_STOPPED_ON_HEALTH);
-            run.clients().forEach(SimulatedClient::turnToAll);
+            run.clients().forEach(SimulatedClient::directToAll);
             supervisor.bringBack();
         }
     }
@@ -92,7 +92,7 @@ final class MinorityRules {
         }
         run.world().log("recovery", () -> "without " + stopped);
         stopped.forEach(supervisor::abandon);
-        run.clients().forEach(client -> client.turnTo(running));
+        run.clients().forEach(client -> client.directTo(running));
         if (!servesNewWrite(running)) {
             throw new Violation(invariant, running + " do not serve without the minority " + stopped);
         }

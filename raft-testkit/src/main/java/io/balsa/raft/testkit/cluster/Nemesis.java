@@ -207,10 +207,10 @@ final class Nemesis {
         boolean receivesNothing = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
         if (receivesNothing && leader.leads() && plan.config().checkQuorum() && needsOthers(leader)) {
             long term = leader.term();
-            long struck = world.nowNanos();
+            long faultNanos = world.nowNanos();
             Optional<Membership> membership = leader.membership();
             world.in(2 * plan.electionTimeoutMaxNanos(), () -> {
-                boolean leads = leader.leads() && leader.term() == term && !leader.hasPausedSince(struck);
+                boolean leads = leader.leads() && leader.term() == term && !leader.hasPausedSince(faultNanos);
                 if (leads && network.isActive(cut) && leader.membership().equals(membership)) {
                     throw new Violation("L7", leader + " receives no messages, and still leads term " + term);
                 }

@@ -31,8 +31,8 @@ final class RepairCounts {
             waiting.remove(server);
         } else if (cut) {
             LogPosition covered = recovery.snapshots().newest().orElse(LogPosition.ZERO);
-            boolean anew = recovery.repair().orElseThrow().last().equals(covered);
-            waiting.put(server, anew ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
+            boolean logIsEmpty = recovery.repair().orElseThrow().last().equals(covered);
+            waiting.put(server, logIsEmpty ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
         } else {
             coverage.count(Counter.MENDING_INTERRUPTED);
         }

@@ -157,7 +157,7 @@ final class ServerSupervisor {
     /** Handles a power cut in the middle of a disk operation. */
     void onPowerCut() {
         for (SimulatedServer server : servers) {
-            if (server.isPowerless()) {
+            if (server.hasLostPower()) {
                 boolean isCounted = counters.isBetweenWrites(server.id()); // when the process is gone
                 boolean between = server.diskFaults().wentBetweenWrites() && !isCounted;
                 coverage.count(Counter.CRASHES_BETWEEN_WRITES, between ? 1 : 0);

@@ -65,12 +65,12 @@ final class SimulatedClient {
     }
 
     /** Sends only to these servers from now on. A permanently partitioned server would never reply. */
-    void turnTo(List<SimulatedServer> some) {
+    void directTo(List<SimulatedServer> some) {
         asked = List.copyOf(some);
     }
 
     /** Sends to any server from now on. */
-    void turnToAll() {
+    void directToAll() {
         asked = servers;
     }
 
@@ -84,8 +84,8 @@ final class SimulatedClient {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (!stopped && node.isPresent() && machine.isPresent()) {
-            long mine = FLOOD_STEPS + ++floods;
-            workload.flood(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {}));
+            long stepNumber = FLOOD_STEPS + ++floods;
+            workload.flood(new Call(number, stepNumber, chance, node.get(), machine.get(), world::nowNanos, () -> {}));
         }
     }
 
@@ -94,14 +94,14 @@ final class SimulatedClient {
             return;
         }
         working = true;
-        long mine = ++steps;
-        ClientStep step = decisions.step(number, mine);
-        world.in(step.pauseNanos(), () -> take(mine, step));
+        long stepNumber = ++steps;
+        ClientStep step = decisions.step(number, stepNumber);
+        world.in(step.pauseNanos(), () -> take(stepNumber, step));
     }
 
-    private void take(long mine, ClientStep step) {
+    private void take(long stepNumber, ClientStep step) {
         if (stopped || step.server() < 1) {
-            finishStep(mine);
+            finishStep(stepNumber);
             return;
         }
         Draws chance = new Draws(step.chance());
@@ -109,17 +109,17 @@ final class SimulatedClient {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (node.isEmpty() || machine.isEmpty()) {
-            finishStep(mine);
+            finishStep(stepNumber);
             return;
         }
         // The server may crash and never reply, so continue after a timeout.
-        world.in(PATIENCE_NANOS, () -> finishStep(mine));
+        world.in(PATIENCE_NANOS, () -> finishStep(stepNumber));
         Unanswered question = new Unanswered(server, node.get());
         unanswered.removeIf(earlier -> !earlier.isDue());
         unanswered.add(question);
-        workload.operate(new Call(number, mine, chance, node.get(), machine.get(), world::nowNanos, () -> {
+        workload.operate(new Call(number, stepNumber, chance, node.get(), machine.get(), world::nowNanos, () -> {
             unanswered.remove(question);
-            finishStep(mine);
+            finishStep(stepNumber);
         }));
     }
 
@@ -137,9 +137,9 @@ final class SimulatedClient {
         return asked.get(drawn % asked.size());
     }
 
-    private void finishStep(long mine) {
-        if (finished < mine) {
-            finished = mine;
+    private void finishStep(long stepNumber) {
+        if (finished < stepNumber) {
+            finished = stepNumber;
             working = false;
             next();
         }

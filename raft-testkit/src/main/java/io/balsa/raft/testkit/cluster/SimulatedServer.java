@@ -167,8 +167,8 @@ final class SimulatedServer {
         disk = new SimulatedDisk("disk " + disks + " of " + id, diskFaults);
         storeId = 0;
         newestSnapshot = LogPosition.ZERO;
-        boolean founds = !joins && setup.plan.initialMembership().contains(id);
-        initialMembership = founds ? setup.plan.initialMembership() : seedsAmong(seedMembers);
+        boolean bootstraps = !joins && setup.plan.initialMembership().contains(id);
+        initialMembership = bootstraps ? setup.plan.initialMembership() : seedsAmong(seedMembers);
     }
 
     /** A joining node is given all voters, or in half of the cases only one, which need not be the leader. */
@@ -268,8 +268,8 @@ final class SimulatedServer {
     }
 
     /** Whether its machine has no power, so that it is about to crash. */
-    boolean isPowerless() {
-        return diskFaults.isPowerless();
+    boolean hasLostPower() {
+        return diskFaults.hasLostPower();
     }
 
     /** Whether an injected disk fault justifies a start that fails with this cause. */
@@ -384,16 +384,16 @@ final class SimulatedServer {
 
     /** A node catches whatever its storage throws on close, but a power cut must still crash the machine. */
     private void requirePower() {
-        if (isPowerless()) {
+        if (hasLostPower()) {
             throw new SimulatedDisk.PowerCut(0);
         }
     }
 
     /** Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks. */
     void whileDiskSyncs() {
-        NodeRuntime mine = node;
+        NodeRuntime current = node;
         boolean stalled = syncStallNanos > 0;
-        if (closing || syncing || mine == null || !(stalled || draws.chance(0.05))) {
+        if (closing || syncing || current == null || !(stalled || draws.chance(0.05))) {
             return;
         }
         long nanos = stalled ? syncStallNanos : draws.logUniform(100_000, 30_000_000);
@@ -405,7 +405,7 @@ final class SimulatedServer {
         } finally {
             syncing = false;
         }
-        if (!mine.equals(node) || failed) {
+        if (!current.equals(node) || failed) {
             throw new ProcessGone();
         }
     }

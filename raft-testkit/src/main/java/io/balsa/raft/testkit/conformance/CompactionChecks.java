@@ -77,7 +77,7 @@ final class CompactionChecks {
     }
 
     private static void reportsTheBase(StorageFixture fixture) {
-        EntryRun kept = membershipRun(MANY + 1, 30, StorageFixture.LATER);
+        EntryRun kept = membershipRun(MANY + 1, 30, StorageFixture.LATER_MEMBERSHIP);
         fixture.append(many());
         fixture.append(kept);
         fixture.take(ofMany(30), "state");

@@ -194,7 +194,7 @@ public final class DatabaseConformance {
             target.checkCrash();
             return;
         }
-        throw Expect.seen("restore returned although its input failed.");
+        throw Expect.failure("restore returned although its input failed.");
     }
 
     private static void clearIsCompleteAndAtomic(DatabaseFixture<?> fixture) throws IOException {

@@ -185,7 +185,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         }
 
         SnapshotWriter capture() {
-            return machine().snapshot().orElseThrow(() -> Expect.seen("The state machine takes no snapshots."));
+            return machine().snapshot().orElseThrow(() -> Expect.failure("The state machine takes no snapshots."));
         }
 
         byte[] snapshot() throws IOException {

@@ -44,7 +44,7 @@ final class DiskSpaceChecks {
                     "Once disk space is freed, hasRoom returns true and the refused write succeeds.",
                     DiskSpaceChecks::freedSpaceIsFound));
 
-    private static final List<Integer> ROOMS = List.of(0, 100, 1000, 5000, 10_000, 50_000);
+    private static final List<Integer> FREE_BYTES = List.of(0, 100, 1000, 5000, 10_000, 50_000);
     private static final int MOST_RUNS = 10_000; // a disk that accepts more is not full
     private static final int MANY_STEPS = 200;
 
@@ -61,7 +61,7 @@ final class DiskSpaceChecks {
     }
 
     private static void withAnyFreeSpace(StorageUnderTest storage, Attempt attempt) throws Exception {
-        for (int space : ROOMS) {
+        for (int space : FREE_BYTES) {
             StorageFixture.use(storage, fixture -> {
                 try {
                     attempt.on(fixture, space);
@@ -127,7 +127,7 @@ final class DiskSpaceChecks {
             fixture.storage().sync();
             taken.addAll(run.entries());
         }
-        throw Expect.seen("The full disk accepted " + MOST_RUNS + " runs of " + runBytes(space) + " bytes.");
+        throw Expect.failure("The full disk accepted " + MOST_RUNS + " runs of " + runBytes(space) + " bytes.");
     }
 
     /** Varies the run size, so that the space left after the last run sometimes fits a small one. */

@@ -12,20 +12,20 @@ final class Expect {
     private Expect() {}
 
     /** Creates the exception for an observed violation. */
-    static Evidence seen(String sentence) {
+    static Evidence failure(String sentence) {
         return new Evidence(sentence);
     }
 
     /** Throws with this sentence unless the condition holds. */
     static void that(boolean isSo, String sentence) {
         if (!isSo) {
-            throw seen(sentence);
+            throw failure(sentence);
         }
     }
 
     static void equal(@Nullable Object actual, @Nullable Object expected, String what) {
         if (!Objects.equals(actual, expected)) {
-            throw seen("Expected " + what + ": " + shown(expected) + ", but was: " + shown(actual));
+            throw failure("Expected " + what + ": " + shown(expected) + ", but was: " + shown(actual));
         }
     }
 
@@ -37,9 +37,9 @@ final class Expect {
             if (type.isInstance(e)) {
                 return type.cast(e);
             }
-            throw seen(what + " should be refused with " + type.getSimpleName() + ", not with: " + e);
+            throw failure(what + " should be refused with " + type.getSimpleName() + ", not with: " + e);
         }
-        throw seen(what + " should be refused with " + type.getSimpleName() + ", but is accepted.");
+        throw failure(what + " should be refused with " + type.getSimpleName() + ", but is accepted.");
     }
 
     private static String shown(@Nullable Object value) {

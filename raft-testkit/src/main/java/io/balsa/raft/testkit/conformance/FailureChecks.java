@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.conformance;
 
-import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER_MEMBERSHIP;
 import static io.balsa.raft.testkit.conformance.Values.announced;
 import static io.balsa.raft.testkit.conformance.Values.at;
 import static io.balsa.raft.testkit.conformance.Values.bytes;
@@ -144,7 +144,7 @@ final class FailureChecks {
         List<LogEntry> before = fixture.entriesFrom(1);
         String contents = Values.longText();
         Optional<Throwable> thrown = thrown(fixture, operation, () -> {
-            try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER)) {
+            try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP)) {
                 sink.write(bytes(contents));
                 sink.commit();
             }

@@ -108,7 +108,8 @@ final class InstallChecks {
 
     private static void replacesMemberships(StorageFixture fixture) {
         fixture.append(
-                membershipRun(1, 1, StorageFixture.INITIAL_MEMBERSHIP), membershipRun(2, 1, StorageFixture.LATER));
+                membershipRun(1, 1, StorageFixture.INITIAL_MEMBERSHIP),
+                membershipRun(2, 1, StorageFixture.LATER_MEMBERSHIP));
 
         fixture.install(at(10, 1), "received");
 
@@ -116,7 +117,9 @@ final class InstallChecks {
         Expect.equal(state.memberships(), List.of(), "the memberships");
         Expect.equal(state.termStarts(), List.of(), "the terms");
         Expect.equal(
-                state.snapshot().orElseThrow().membership(), StorageFixture.LATER, "the membership of the snapshot");
+                state.snapshot().orElseThrow().membership(),
+                StorageFixture.LATER_MEMBERSHIP,
+                "the membership of the snapshot");
     }
 
     private static void nothingIsReadBelowTheBase(StorageFixture fixture) {

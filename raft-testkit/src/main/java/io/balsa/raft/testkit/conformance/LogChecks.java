@@ -58,7 +58,7 @@ final class LogChecks {
     private static void entriesAreKept(StorageFixture fixture) {
         EntryRun noOp = EntryRun.of(4, 2, EntryKind.NO_OP, List.of(new byte[0]));
         EntryRun session = EntryRun.of(5, 9, EntryKind.SESSION, List.of(new byte[] {-1, 0, 1}, new byte[] {127, -128}));
-        EntryRun membership = membershipRun(7, 9, StorageFixture.LATER);
+        EntryRun membership = membershipRun(7, 9, StorageFixture.LATER_MEMBERSHIP);
         EntryRun[] runs = {run(1, 1, "a", "b"), run(3, 1, "c"), noOp, session, membership};
         fixture.append(runs);
 
@@ -102,7 +102,7 @@ final class LogChecks {
     }
 
     private static void membershipsAreReported(StorageFixture fixture) {
-        EntryRun first = membershipRun(2, 1, StorageFixture.LATER);
+        EntryRun first = membershipRun(2, 1, StorageFixture.LATER_MEMBERSHIP);
         EntryRun second = membershipRun(4, 2, StorageFixture.INITIAL_MEMBERSHIP);
         fixture.append(run(1, 1, "a"), first, run(3, 1, "b"), second, run(5, 2, "c"));
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.conformance;
 
 import static io.balsa.raft.testkit.conformance.StorageFixture.INITIAL_MEMBERSHIP;
-import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER_MEMBERSHIP;
 import static io.balsa.raft.testkit.conformance.StorageFixture.SELF;
 import static io.balsa.raft.testkit.conformance.Values.at;
 import static io.balsa.raft.testkit.conformance.Values.run;
@@ -73,7 +73,7 @@ final class OpenChecks {
     private static void initialMembershipIsKept(StorageFixture fixture) {
         fixture.closeStorage();
         try (Storage later = fixture.store().storage()) {
-            StoredState state = later.open(SELF, LATER);
+            StoredState state = later.open(SELF, LATER_MEMBERSHIP);
 
             Expect.equal(state.initialMembership(), INITIAL_MEMBERSHIP, "the initial membership");
         }
@@ -91,15 +91,17 @@ final class OpenChecks {
         for (NodeIdentity otherIdentity : List.of(OTHER_CLUSTER, OTHER_NODE)) {
             Storage storage = fixture.store().storage();
             StorageException refusal = Expect.refusal(
-                    StorageException.class, "Opening by " + otherIdentity, () -> storage.open(otherIdentity, INITIAL_MEMBERSHIP));
+                    StorageException.class,
+                    "Opening by " + otherIdentity,
+                    () -> storage.open(otherIdentity, INITIAL_MEMBERSHIP));
 
             String sentence = String.valueOf(refusal.getMessage());
             boolean isOfOtherNode = otherIdentity.equals(OTHER_NODE);
             String owner = isOfOtherNode ? String.valueOf(SELF.node().value()) : SELF.cluster();
             Expect.that(
                     sentence.contains(owner),
-                    "The refusal of " + otherIdentity + " does not name the owner, " + (isOfOtherNode ? "node " : "cluster ")
-                            + owner + ": " + sentence);
+                    "The refusal of " + otherIdentity + " does not name the owner, "
+                            + (isOfOtherNode ? "node " : "cluster ") + owner + ": " + sentence);
         }
     }
 
@@ -109,7 +111,10 @@ final class OpenChecks {
         fixture.closeStorage();
         for (NodeIdentity otherIdentity : List.of(OTHER_CLUSTER, OTHER_NODE)) {
             Storage storage = fixture.store().storage();
-            Expect.refusal(StorageException.class, "Opening by " + otherIdentity, () -> storage.open(otherIdentity, LATER));
+            Expect.refusal(
+                    StorageException.class,
+                    "Opening by " + otherIdentity,
+                    () -> storage.open(otherIdentity, LATER_MEMBERSHIP));
         }
 
         Expect.equal(fixture.open(), before, "what the owner finds");
@@ -168,7 +173,8 @@ final class OpenChecks {
         calls.put("sync", storage::sync);
         calls.put("read", () -> storage.read(1, 1, StorageFixture.UNLIMITED));
         calls.put(
-                "beginSnapshot", () -> storage.beginSnapshot(at(3, 1), 2, LATER).close());
+                "beginSnapshot",
+                () -> storage.beginSnapshot(at(3, 1), 2, LATER_MEMBERSHIP).close());
         calls.put(
                 "receiveSnapshot",
                 () -> storage.receiveSnapshot(Values.announced(at(9, 2), "x")).close());

@@ -122,7 +122,7 @@ final class ReadChecks {
         try {
             reader.join().forEach(ReadChecks::requireComplete);
         } catch (CompletionException e) {
-            throw Expect.seen("A read by another thread has thrown " + e.getCause());
+            throw Expect.failure("A read by another thread has thrown " + e.getCause());
         }
     }
 

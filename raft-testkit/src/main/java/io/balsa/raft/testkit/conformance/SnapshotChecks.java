@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.conformance;
 
-import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER_MEMBERSHIP;
 import static io.balsa.raft.testkit.conformance.Values.announced;
 import static io.balsa.raft.testkit.conformance.Values.at;
 import static io.balsa.raft.testkit.conformance.Values.bytes;
@@ -90,7 +90,7 @@ final class SnapshotChecks {
         ByteBuffer stream = ByteBuffer.allocate(1024);
         fixture.appendSix();
         SnapshotInfo taken;
-        try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 0, LATER)) {
+        try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 0, LATER_MEMBERSHIP)) {
             FileManifest.writeStream(files, stream::put, () -> {});
             sink.writeFiles(files, () -> {});
             taken = sink.commit();
@@ -99,7 +99,7 @@ final class SnapshotChecks {
         }
         expectStream(fixture, taken, stream.flip());
 
-        SnapshotInfo sent = new SnapshotInfo(at(9, 3), 0, LATER, taken.sizeBytes(), taken.checksum());
+        SnapshotInfo sent = new SnapshotInfo(at(9, 3), 0, LATER_MEMBERSHIP, taken.sizeBytes(), taken.checksum());
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(sent)) {
             sink.write(stream.duplicate());
             sink.commit();
@@ -178,7 +178,7 @@ final class SnapshotChecks {
 
     private static void unfinishedSnapshotsAreInvisible(StorageFixture fixture) {
         fixture.appendSix();
-        SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER);
+        SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP);
         sink.write(bytes(Values.longText()));
         Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that is still being written.");
         sink.close();
@@ -192,7 +192,7 @@ final class SnapshotChecks {
 
     private static void sinksKnowTheirPosition(StorageFixture fixture) {
         fixture.appendSix();
-        try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER)) {
+        try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP)) {
             Expect.equal(sink.position(), 0L, "the position at first");
             sink.write(bytes("1234"));
             Expect.equal(sink.position(), 4L, "the position after 4 bytes");
@@ -206,11 +206,11 @@ final class SnapshotChecks {
 
     private static void oneSinkAtATime(StorageFixture fixture) {
         fixture.appendSix();
-        try (SnapshotSink first = fixture.storage().beginSnapshot(at(4, 2), 2, LATER)) {
+        try (SnapshotSink first = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP)) {
             Expect.refusal(
                     IllegalStateException.class,
                     "A second snapshot",
-                    () -> fixture.storage().beginSnapshot(at(5, 2), 2, LATER));
+                    () -> fixture.storage().beginSnapshot(at(5, 2), 2, LATER_MEMBERSHIP));
             Expect.refusal(
                     IllegalStateException.class,
                     "A transfer beside a snapshot",
@@ -223,7 +223,7 @@ final class SnapshotChecks {
 
     private static void commitEndsASink(StorageFixture fixture) {
         fixture.appendSix();
-        SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER);
+        SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP);
         sink.write(bytes("state"));
         SnapshotInfo taken = sink.commit();
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.conformance;
 
-import static io.balsa.raft.testkit.conformance.StorageFixture.LATER;
+import static io.balsa.raft.testkit.conformance.StorageFixture.LATER_MEMBERSHIP;
 import static io.balsa.raft.testkit.conformance.Values.announced;
 import static io.balsa.raft.testkit.conformance.Values.at;
 import static io.balsa.raft.testkit.conformance.Values.bytes;
@@ -80,10 +80,10 @@ final class SnapshotCrashChecks {
         @Override
         public List<Runnable> steps(StorageFixture fixture) {
             return List.of(
-                    () -> sink = fixture.storage().beginSnapshot(at(3, 1), 2, LATER),
+                    () -> sink = fixture.storage().beginSnapshot(at(3, 1), 2, LATER_MEMBERSHIP),
                     () -> open().write(bytes(FIRST)),
                     this::commit,
-                    () -> sink = fixture.storage().beginSnapshot(at(5, 2), 2, LATER),
+                    () -> sink = fixture.storage().beginSnapshot(at(5, 2), 2, LATER_MEMBERSHIP),
                     () -> open().write(bytes(SECOND)),
                     this::commit);
         }

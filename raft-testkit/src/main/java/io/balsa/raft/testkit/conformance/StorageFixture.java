@@ -23,7 +23,7 @@ final class StorageFixture implements AutoCloseable {
 
     static final NodeIdentity SELF = new NodeIdentity("orders", NodeId.of(1), 4711);
     static final Membership INITIAL_MEMBERSHIP = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
-    static final Membership LATER = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(3, "c")));
+    static final Membership LATER_MEMBERSHIP = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(3, "c")));
     static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final StorageUnderTest.Store store;
@@ -132,7 +132,7 @@ final class StorageFixture implements AutoCloseable {
 
     /** Writes a local snapshot. */
     SnapshotInfo take(LogPosition last, String contents) {
-        try (SnapshotSink sink = storage().beginSnapshot(last, Values.membershipIndex(last), LATER)) {
+        try (SnapshotSink sink = storage().beginSnapshot(last, Values.membershipIndex(last), LATER_MEMBERSHIP)) {
             sink.write(Values.bytes(contents));
             return sink.commit();
         }
@@ -164,7 +164,7 @@ final class StorageFixture implements AutoCloseable {
     String contentsOf(LogPosition last) {
         try (SnapshotSource source = storage().openSnapshot(last).orElse(null)) {
             if (source == null) {
-                throw Expect.seen("There is no snapshot of " + last + ".");
+                throw Expect.failure("There is no snapshot of " + last + ".");
             }
             Expect.equal(source.info().last(), last, "the position that the opened snapshot says it ends at");
             return contentsOf(source);

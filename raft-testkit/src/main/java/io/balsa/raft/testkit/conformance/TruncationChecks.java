@@ -26,7 +26,7 @@ final class TruncationChecks {
                     "dropped-entries-stay-away",
                     "Entries that were dropped do not come back, neither when the store is opened again nor when the log"
                             + " has grown past them.",
-                    TruncationChecks::droppedEntriesStayAway),
+                    TruncationChecks::droppedEntriesDoNotReturn),
             StoragePromise.of(
                     "dropped-terms-are-not-told",
                     "After truncation, open reports only terms that still have entries, each with its current"
@@ -43,7 +43,10 @@ final class TruncationChecks {
         fixture.append(run(1, 1, "a"), run(2, 1, "b", "c", "d", "e"), run(6, 1, "f"));
 
         fixture.storage().append(run(4, 2, "D"));
-        Expect.equal(fixture.entriesFrom(1), entries(run(1, 1, "a", "b", "c"), run(4, 2, "D")), "the entries at once");
+        Expect.equal(
+                fixture.entriesFrom(1),
+                entries(run(1, 1, "a", "b", "c"), run(4, 2, "D")),
+                "the entries before the sync");
 
         fixture.append(run(2, 3, "B"));
         EntryRun[] left = {run(1, 1, "a"), run(2, 3, "B")};
@@ -60,7 +63,7 @@ final class TruncationChecks {
         Expect.equal(fixture.entriesOf(fixture.reopen()), entries(run(1, 2, "A")), "the entries after a restart");
     }
 
-    private static void droppedEntriesStayAway(StorageFixture fixture) {
+    private static void droppedEntriesDoNotReturn(StorageFixture fixture) {
         fixture.append(run(1, 1, "a", "b"), run(3, 1, "c"), run(4, 1, "d"), run(5, 1, "e"));
         fixture.append(run(2, 2, "B"));
         StoredState state = fixture.reopen();
@@ -84,7 +87,7 @@ final class TruncationChecks {
 
     private static void droppedMembershipsAreNotReported(StorageFixture fixture) {
         EntryRun kept = membershipRun(1, 1, StorageFixture.INITIAL_MEMBERSHIP);
-        fixture.append(kept, membershipRun(2, 1, StorageFixture.LATER), run(3, 1, "c"));
+        fixture.append(kept, membershipRun(2, 1, StorageFixture.LATER_MEMBERSHIP), run(3, 1, "c"));
 
         fixture.append(run(2, 2, "B"));
 

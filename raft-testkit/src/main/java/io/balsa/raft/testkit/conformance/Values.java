@@ -85,7 +85,7 @@ final class Values {
         return new SnapshotInfo(
                 last,
                 membershipIndex(last),
-                StorageFixture.LATER,
+                StorageFixture.LATER_MEMBERSHIP,
                 bytes(contents).remaining(),
                 (int) crc.getValue());
     }

@@ -232,7 +232,7 @@ public enum Counter {
     public static final long SEEDS = 2_000;
 
     /** A scaled floor below this is not enforced. */
-    private static final long LEAST_SCALED = 5;
+    private static final long MIN_SCALED_BOUND = 5;
 
     private final String label;
     private final long bound;
@@ -266,12 +266,12 @@ public enum Counter {
     /** The bound scaled to this many seeds, rounded up. A ceiling allows a few occurrences even in a small sweep. */
     public long boundFor(long seeds) {
         long scaled = (bound * seeds + SEEDS - 1) / SEEDS;
-        return isCeiling ? Math.max(LEAST_SCALED, scaled) : scaled;
+        return isCeiling ? Math.max(MIN_SCALED_BOUND, scaled) : scaled;
     }
 
     /** Whether this many seeds are too few to enforce the bound. */
     public boolean isOnlyReported(long seeds) {
-        return bound * seeds < LEAST_SCALED * SEEDS && !isCeiling;
+        return bound * seeds < MIN_SCALED_BOUND * SEEDS && !isCeiling;
     }
 
     /** Whether this count meets the bound for this many seeds. */

@@ -100,14 +100,14 @@ public final class Coverage {
     }
 
     /** The reachable marks that never occurred. */
-    public List<Mark> dead() {
-        List<Mark> dead = new ArrayList<>();
+    public List<Mark> unseenMarks() {
+        List<Mark> unseenMarks = new ArrayList<>();
         for (Mark mark : MARKS) {
-            if (mark.waitsFor() == Feature.NONE && of(mark) == 0) {
-                dead.add(mark);
+            if (mark.waitsFor() == Reachability.REACHABLE && of(mark) == 0) {
+                unseenMarks.add(mark);
             }
         }
-        return dead;
+        return unseenMarks;
     }
 
     /** A table of every counter with its bound for this many seeds, and of the unreachable and unseen marks. */
@@ -124,7 +124,7 @@ public final class Coverage {
             table.append(row(counter, seeds));
         }
         for (Mark mark : MARKS) {
-            if (mark.waitsFor() != Feature.NONE) {
+            if (mark.waitsFor() != Reachability.REACHABLE) {
                 table.append(String.format(
                         "%-52s %12s   %s%n", mark.label(), "", mark.waitsFor().reason()));
             } else if (of(mark) == 0) {

@@ -96,7 +96,7 @@ public enum HostCounter {
     CONGESTED_WRITES("prompt writes on congested links", 200),
     /** A host or replica failed while its beats and signals were in flight. */
     FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 150),
-    /** It also restarted before they had arrived. */
+    /** A host or replica failed and restarted while its beats and signals were in flight. */
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
     /** A peer was reported gone after it had restarted. */
     LATE_DEATH_REPORTS("deaths reported after the restart", 30);

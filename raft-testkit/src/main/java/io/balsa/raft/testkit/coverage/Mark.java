@@ -70,7 +70,7 @@ public enum Mark {
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#QUORUM_LOST}. */
     CHANGE_REFUSAL_QUORUM_LOST,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#TOO_MANY_MEMBERS}. */
-    CHANGE_REFUSAL_TOO_MANY_MEMBERS(Feature.OUT_OF_REACH),
+    CHANGE_REFUSAL_TOO_MANY_MEMBERS(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#NOTHING_TO_CHANGE}. */
     CHANGE_REFUSAL_NOTHING_TO_CHANGE,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#LAGS}. */
@@ -88,15 +88,15 @@ public enum Mark {
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#SNAPSHOT_IN_PROGRESS}. */
     CHANGE_REFUSAL_SNAPSHOT_IN_PROGRESS,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#NO_SNAPSHOTS}. */
-    CHANGE_REFUSAL_NO_SNAPSHOTS(Feature.OUT_OF_REACH),
+    CHANGE_REFUSAL_NO_SNAPSHOTS(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#NOTHING_TO_SNAPSHOT}. */
     CHANGE_REFUSAL_NOTHING_TO_SNAPSHOT,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#SNAPSHOT_FAILED}. */
     CHANGE_REFUSAL_SNAPSHOT_FAILED,
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#LEVEL_NOT_SUPPORTED}. */
-    CHANGE_REFUSAL_LEVEL_NOT_SUPPORTED(Feature.OUT_OF_REACH),
+    CHANGE_REFUSAL_LEVEL_NOT_SUPPORTED(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.cluster.ChangeRefusal#LEVEL_BELOW_ACTIVE}. */
-    CHANGE_REFUSAL_LEVEL_BELOW_ACTIVE(Feature.OUT_OF_REACH),
+    CHANGE_REFUSAL_LEVEL_BELOW_ACTIVE(Reachability.OUT_OF_REACH),
 
     /** See {@link io.balsa.raft.session.SessionAnswer.Opened}. */
     SESSION_OPENED,
@@ -107,7 +107,7 @@ public enum Mark {
     /** See {@link io.balsa.raft.session.SessionAnswer.Executed}. */
     SESSION_EXECUTED,
     /** See {@link io.balsa.raft.session.SessionAnswer.ResultDropped}: after a MiB of results that are not acknowledged. */
-    SESSION_RESULT_DROPPED(Feature.OUT_OF_REACH),
+    SESSION_RESULT_DROPPED(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.session.SessionAnswer.Refused}. */
     SESSION_REFUSED,
     /** See {@link io.balsa.raft.session.SessionRefusal#SESSION_EXPIRED}. */
@@ -117,9 +117,9 @@ public enum Mark {
     /** See {@link io.balsa.raft.session.SessionRefusal#SEQUENCE_REUSED}. */
     SESSION_REFUSAL_SEQUENCE_REUSED,
     /** See {@link io.balsa.raft.session.SessionRefusal#TOO_MANY_UNACKNOWLEDGED}: needs a thousand or more. */
-    SESSION_REFUSAL_TOO_MANY_UNACKNOWLEDGED(Feature.OUT_OF_REACH),
+    SESSION_REFUSAL_TOO_MANY_UNACKNOWLEDGED(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.session.SessionRefusal#MALFORMED}: a node lets nothing like that into the log. */
-    SESSION_REFUSAL_MALFORMED(Feature.OUT_OF_REACH),
+    SESSION_REFUSAL_MALFORMED(Reachability.OUT_OF_REACH),
 
     /** See {@link io.balsa.raft.core.Input.Started}. */
     INPUT_STARTED,
@@ -199,11 +199,11 @@ public enum Mark {
     /** See {@link io.balsa.raft.message.HashReport}. */
     SENT_HASH_REPORT,
     /** See {@link io.balsa.raft.message.HashQuestion}: simulated state machines do not differ. */
-    SENT_HASH_QUESTION(Feature.OUT_OF_REACH),
+    SENT_HASH_QUESTION(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.message.HashAnswer}. */
-    SENT_HASH_ANSWER(Feature.OUT_OF_REACH),
+    SENT_HASH_ANSWER(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.message.StateDiverged}. */
-    SENT_STATE_DIVERGED(Feature.OUT_OF_REACH),
+    SENT_STATE_DIVERGED(Reachability.OUT_OF_REACH),
 
     /** See {@link io.balsa.raft.message.PreVote}. */
     RECEIVED_PRE_VOTE,
@@ -246,11 +246,11 @@ public enum Mark {
     /** See {@link io.balsa.raft.message.HashReport}. */
     RECEIVED_HASH_REPORT,
     /** See {@link io.balsa.raft.message.HashQuestion}. */
-    RECEIVED_HASH_QUESTION(Feature.OUT_OF_REACH),
+    RECEIVED_HASH_QUESTION(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.message.HashAnswer}. */
-    RECEIVED_HASH_ANSWER(Feature.OUT_OF_REACH),
+    RECEIVED_HASH_ANSWER(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.message.StateDiverged}. */
-    RECEIVED_STATE_DIVERGED(Feature.OUT_OF_REACH),
+    RECEIVED_STATE_DIVERGED(Reachability.OUT_OF_REACH),
 
     /** See {@link io.balsa.raft.cluster.RaftRole#FOLLOWER}. */
     ROLE_FOLLOWER,
@@ -263,18 +263,18 @@ public enum Mark {
     /** See {@link io.balsa.raft.cluster.RaftRole#LEARNER}. */
     ROLE_LEARNER;
 
-    private final Feature waitsFor;
+    private final Reachability waitsFor;
 
     Mark() {
-        this(Feature.NONE);
+        this(Reachability.REACHABLE);
     }
 
-    Mark(Feature waitsFor) {
+    Mark(Reachability waitsFor) {
         this.waitsFor = waitsFor;
     }
 
-    /** Why the simulation cannot reach this mark; {@link Feature#NONE} if it can. */
-    public Feature waitsFor() {
+    /** Why the simulation cannot reach this mark; {@link Reachability#REACHABLE} if it can. */
+    public Reachability waitsFor() {
         return waitsFor;
     }
 

@@ -1,15 +1,15 @@
 package io.balsa.raft.testkit.coverage;
 
 /** Whether the simulation can reach a {@link Mark}. */
-public enum Feature {
+public enum Reachability {
     /** The mark is reachable. */
-    NONE(""),
+    REACHABLE(""),
     /** Only scripted tests reach the mark. */
     OUT_OF_REACH("not simulated: covered by scripted tests");
 
     private final String reason;
 
-    Feature(String reason) {
+    Reachability(String reason) {
         this.reason = reason;
     }
 

@@ -74,10 +74,10 @@ final class SnapshotCounts {
     void onStep(WatchedServer server, RaftCore core, Input input) {
         if (input instanceof Input.SnapshotTaken) {
             coverage.count(Counter.SNAPSHOTS_TAKEN);
-            server.snapshotStage = server.snapshotStage.told();
+            server.snapshotStage = server.snapshotStage.notified();
         } else if (input instanceof Input.SnapshotReceived received) {
             onReceived(core, received.snapshot());
-            server.snapshotStage = server.snapshotStage.told();
+            server.snapshotStage = server.snapshotStage.notified();
         }
     }
 

@@ -38,7 +38,7 @@ final class ClientEpisodes {
         SimulatedGroup group = cluster.pick(cluster.groups);
         SessionLimits limits = SimulatedGroup.SESSION_LIMITS;
         CheckedClient survivor = clients.connect(LONG_TIMEOUT);
-        clients.insist("L2", "without faults", List.of(Demand.write(survivor, group)));
+        clients.retryUntilDone("L2", "without faults", List.of(Demand.write(survivor, group)));
         cluster.clientLinks.degrade(draws.chance(0.3) ? 0.08 : 0);
         int burst = draws.chance(0.7) ? limits.maxUnacknowledged() : 1;
         int jobs = Math.min(limits.maxSessions(), limits.maxUnacknowledgedInAll() / burst) + 2;
@@ -56,7 +56,7 @@ final class ClientEpisodes {
             cluster.coverage.count(burst == 1 ? HostCounter.SESSION_QUOTAS : HostCounter.RESULT_QUOTAS);
         }
         clients.requireService("L2", "after " + jobs + " clients died", List.of(group));
-        clients.insist("L2", "after " + jobs + " clients died", List.of(Demand.write(survivor, group)));
+        clients.retryUntilDone("L2", "after " + jobs + " clients died", List.of(Demand.write(survivor, group)));
         survivor.kill();
     }
 
@@ -89,7 +89,7 @@ final class ClientEpisodes {
                 Demand.write(writer, group),
                 Demand.read(reader, group),
                 new Demand(canceller, group, () -> cancelAfter(timeoutNanos, canceller.write(group)))));
-        clients.insist("L2", "without faults", demands);
+        clients.retryUntilDone("L2", "without faults", demands);
 
         SimulatedHost victim = group.awaitLeader(group.hosts).host;
         cluster.world.log(victim, () -> "is silent");
@@ -103,7 +103,8 @@ final class ClientEpisodes {
         }
         group.awaitLeader(group.without(victim));
         demands.add(Demand.write(clients.connect(timeoutNanos), group));
-        clients.insist("L2", "with " + victim + " silent and deadlines of " + timeoutNanos / 1e9 + " s", demands);
+        clients.retryUntilDone(
+                "L2", "with " + victim + " silent and deadlines of " + timeoutNanos / 1e9 + " s", demands);
         demands.forEach(demand -> demand.client().kill());
         cluster.coverage.count(HostCounter.SILENT_HOSTS);
     }

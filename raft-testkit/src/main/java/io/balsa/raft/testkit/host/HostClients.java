@@ -17,7 +17,7 @@ final class HostClients {
     /** Outlasts a failover, and leaves time for another request within {@link HostCluster#PATIENCE}. */
     static final long LONG_TIMEOUT = 10 * TIMEOUT;
 
-    private static final int REGULARS = 3;
+    private static final int LONG_LIVED_CLIENTS = 3;
 
     /** One request that a client repeats until it succeeds. */
     record Demand(CheckedClient client, SimulatedGroup group, Supplier<CompletableFuture<?>> request) {
@@ -35,7 +35,7 @@ final class HostClients {
     private final HostClient.Factory factory;
     private final Draws draws;
     private final List<CheckedClient> all = new ArrayList<>();
-    private final List<CheckedClient> regulars = new ArrayList<>();
+    private final List<CheckedClient> longLivedClients = new ArrayList<>();
     private double share;
 
     HostClients(HostCluster cluster, HostClient.Factory factory) {
@@ -71,12 +71,13 @@ final class HostClients {
 
     /** A regular sends a request. It may cancel it, or die before the reply. */
     void request(SimulatedGroup group) {
-        regulars.removeIf(CheckedClient::isKilled);
-        int number = draws.nextInt(REGULARS);
-        while (regulars.size() <= number) {
-            regulars.add(connect(draws.nextBoolean() ? LONG_TIMEOUT : draws.logUniform(TIMEOUT / 5, LONG_TIMEOUT)));
+        longLivedClients.removeIf(CheckedClient::isKilled);
+        int number = draws.nextInt(LONG_LIVED_CLIENTS);
+        while (longLivedClients.size() <= number) {
+            longLivedClients.add(
+                    connect(draws.nextBoolean() ? LONG_TIMEOUT : draws.logUniform(TIMEOUT / 5, LONG_TIMEOUT)));
         }
-        CheckedClient client = regulars.get(number);
+        CheckedClient client = longLivedClients.get(number);
         CompletableFuture<?> result = switch (draws.nextInt(8)) {
             case 0 -> client.read(group, draws.nextBoolean() ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE);
             case 1 -> client.readOwnWrite(group);
@@ -100,7 +101,7 @@ final class HostClients {
     }
 
     /** Makes all requests at once, and repeats each until it succeeds. That is certain only once the links stop losing them. */
-    void insist(String invariant, String situation, List<Demand> demands) {
+    void retryUntilDone(String invariant, String situation, List<Demand> demands) {
         cluster.clientLinks.degrade(0);
         List<CompletableFuture<?>> results = new ArrayList<>();
         demands.forEach(demand -> results.add(demand.request.get()));
@@ -129,11 +130,11 @@ final class HostClients {
     /** A new client must be able to write to each of these groups, and then to read. */
     void requireService(String invariant, String situation, List<SimulatedGroup> groups) {
         CheckedClient client = connect(LONG_TIMEOUT);
-        insist(
+        retryUntilDone(
                 invariant,
                 situation,
                 groups.stream().map(group -> Demand.write(client, group)).toList());
-        insist(
+        retryUntilDone(
                 invariant,
                 situation,
                 groups.stream().map(group -> Demand.read(client, group)).toList());

@@ -78,7 +78,7 @@ public final class HostRun {
         begin("final restart");
         cluster.hosts.forEach(SimulatedHost::crash);
         recover(0.2);
-        cluster.groups.forEach(group -> group.insist(group.hosts, group::read));
+        cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::read));
     }
 
     private void begin(String episode) {

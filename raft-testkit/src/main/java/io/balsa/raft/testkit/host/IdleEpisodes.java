@@ -178,13 +178,13 @@ final class IdleEpisodes {
             cluster.coverage.count(HostCounter.IDLE_FAILOVERS);
         }
         for (SimulatedGroup group : survivorsOf(victim)) {
-            group.insist(led.contains(group) ? group.without(victim) : group.hosts, group::write);
+            group.retryUntilDone(led.contains(group) ? group.without(victim) : group.hosts, group::write);
             victim.replica(group).ifPresent(group::startRead);
         }
     }
 
     private void writeWithout(SimulatedHost victim) {
-        survivorsOf(victim).forEach(group -> group.insist(group.without(victim), group::write));
+        survivorsOf(victim).forEach(group -> group.retryUntilDone(group.without(victim), group::write));
     }
 
     private void awaitQuiescenceWithout(SimulatedHost victim) {

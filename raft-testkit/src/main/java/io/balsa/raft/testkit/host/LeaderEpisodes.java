@@ -27,7 +27,7 @@ final class LeaderEpisodes {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         group.replicasOn(group.hosts).forEach(SimulatedReplica::replaceListener);
         SimulatedReplica leader = group.awaitLeader(group.hosts);
-        group.insist(group.hosts, group::write);
+        group.retryUntilDone(group.hosts, group::write);
         cluster.hosts.forEach(peer -> cluster.links.cut(peer, leader.host));
         for (int i = 1 + draws.nextInt(3); i > 0; i--) {
             group.startWrite(leader);
@@ -56,11 +56,11 @@ final class LeaderEpisodes {
         CompletableFuture<Levels> request = leader.node.features().activate(wanted);
         cluster.await("F3", "an activation to be appended", PATIENCE, appended::isDone);
         List<SimulatedHost> others = group.without(leader.host);
-        group.insist(others, group::write);
+        group.retryUntilDone(others, group::write);
         boolean overwritten = group.awaitLeader(others).level() == before.application();
         switch (draws.nextInt(4)) {
             case 0 -> leader.fail();
-            case 1 -> group.insist(others, successor -> successor.node.compact());
+            case 1 -> group.retryUntilDone(others, successor -> successor.node.compact());
             default -> {}
         }
         cluster.settle();
@@ -73,13 +73,13 @@ final class LeaderEpisodes {
         }
         requireActive(group, overwritten ? before : wanted);
         if (draws.nextBoolean()) {
-            group.insist(
+            group.retryUntilDone(
                     group.hosts,
                     current -> current.host.equals(leader.host)
                             ? group.write(current)
                             : current.node.transferLeadership(leader.host.number));
         }
-        group.insist(group.hosts, current -> current.node.features().activate(wanted));
+        group.retryUntilDone(group.hosts, current -> current.node.features().activate(wanted));
         cluster.settle();
         requireActive(group, wanted);
     }

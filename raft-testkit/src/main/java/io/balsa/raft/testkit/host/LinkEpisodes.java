@@ -29,7 +29,7 @@ final class LinkEpisodes {
                 .filter(group -> !group.equals(hot) && group.hosts.contains(host))
                 .toList();
         for (SimulatedGroup group : cold) {
-            group.insist(
+            group.retryUntilDone(
                     group.hosts,
                     leader -> leader.host.equals(host)
                             ? group.write(leader)

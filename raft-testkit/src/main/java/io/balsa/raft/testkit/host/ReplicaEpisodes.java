@@ -31,7 +31,7 @@ final class ReplicaEpisodes {
         SimulatedHost host = cluster.pick(group.hosts);
         requireKept(group, host);
         cluster.links.degrade(0, 0, 0.5);
-        group.insist(group.hosts, group::write);
+        group.retryUntilDone(group.hosts, group::write);
         boolean removed = draws.nextBoolean();
         if (removed) {
             remove(group, host);
@@ -44,7 +44,7 @@ final class ReplicaEpisodes {
                         .handle((node, refusal) -> refusal == null))) {
             throw new Violation("G4", host + " bootstrapped the deleted " + group + " again");
         }
-        group.insist(group.without(host), group::write);
+        group.retryUntilDone(group.without(host), group::write);
         cluster.pass(draws.logUniform(TIMEOUT / 100, 3 * TIMEOUT));
         join(group, host);
         if (draws.nextBoolean()) {
@@ -72,13 +72,13 @@ final class ReplicaEpisodes {
         boolean missed = draws.nextBoolean();
         if (missed && draws.nextBoolean()) {
             MembershipChange demotion = MembershipChange.begin().demote(host.member.id());
-            group.insist(group.hosts, leader -> leader.node.membership().ensure(demotion));
+            group.retryUntilDone(group.hosts, leader -> leader.node.membership().ensure(demotion));
             cluster.pass(TIMEOUT / 2); // a learner does not campaign, so it must ask
         }
         if (missed) {
             host.crash();
         }
-        group.insist(group.hosts, leader -> leader.node.membership().ensure(removal));
+        group.retryUntilDone(group.hosts, leader -> leader.node.membership().ensure(removal));
         cluster.coverage.count(Counter.SIMPLE_CHANGES);
         cluster.coverage.count(missed ? HostCounter.MISSED_REMOVALS : HostCounter.PROMPT_DELETIONS);
         if (missed) {

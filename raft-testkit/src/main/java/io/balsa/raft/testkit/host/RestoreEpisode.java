@@ -82,7 +82,7 @@ final class RestoreEpisode {
     }
 
     private void write(List<CheckedClient> writers) {
-        clients.insist(
+        clients.retryUntilDone(
                 "L2",
                 "around a restore",
                 writers.stream()
@@ -97,7 +97,7 @@ final class RestoreEpisode {
     private Backup backUp(SimulatedGroup group) {
         long leastCount = group.history.now().count();
         ByteArrayOutputStream file = new ByteArrayOutputStream();
-        group.insist(group.hosts, leader -> {
+        group.retryUntilDone(group.hosts, leader -> {
             RaftNode node = leader.node;
             file.reset();
             return node.readIndex()

@@ -117,7 +117,7 @@ final class SimulatedGroup {
     // --- clients ---
 
     /** Repeats a request to the leader among these hosts until it succeeds (G3). */
-    void insist(List<SimulatedHost> among, Function<SimulatedReplica, CompletableFuture<?>> request) {
+    void retryUntilDone(List<SimulatedHost> among, Function<SimulatedReplica, CompletableFuture<?>> request) {
         for (long end = cluster.world.nowNanos() + HostCluster.PATIENCE; ; cluster.pass(HostCluster.TIMEOUT / 5)) {
             CompletableFuture<?> result = request.apply(awaitLeader(among));
             cluster.await("G3", "a request to " + this, HostCluster.PATIENCE, result::isDone);
@@ -135,7 +135,7 @@ final class SimulatedGroup {
 
     /** Changes the membership. An attempt with an unknown outcome may have made the change; a write then commits it. */
     void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
-        insist(
+        retryUntilDone(
                 hosts,
                 leader -> isMade.test(leader.node.status().membership())
                         ? write(leader)

@@ -237,10 +237,10 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     /** The workers catch a power cut like any failure, so the rest of their pass has run on a dead disk. */
     void crashIfDiskFailed() {
-        if (faults.isPowerless()) {
+        if (faults.hasLostPower()) {
             cluster.coverage.count(HostCounter.POWER_CUTS);
         }
-        if (faults.isPowerless() || faults.hasHit()) {
+        if (faults.hasLostPower() || faults.hasHit()) {
             crash();
         }
     }
@@ -292,7 +292,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     // --- checks ---
 
     void onFailure(Object where, Throwable cause) {
-        boolean injected = (faults.isPowerless() || faults.hasHit())
+        boolean injected = (faults.hasLostPower() || faults.hasHit())
                 && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isStorageFailure(cause));
         if (!injected) {
             cluster.fail(where, cause);

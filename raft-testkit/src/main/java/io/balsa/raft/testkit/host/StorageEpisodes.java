@@ -27,7 +27,7 @@ final class StorageEpisodes {
      * would one whose peers are named only in the lost entries.
      */
     void loseSector() {
-        cluster.groups.forEach(group -> group.insist(group.hosts, group::write));
+        cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::write));
         cluster.settle();
         SimulatedHost host = cluster.pick(cluster.hosts);
         if (!cluster.groups.stream().allMatch(group -> group.survives(host))) {
@@ -42,7 +42,7 @@ final class StorageEpisodes {
         host.files().loseLogSector();
         cluster.coverage.count(HostCounter.SECTORS_LOST);
         if (draws.nextBoolean()) {
-            cluster.groups.forEach(group -> group.insist(group.without(host), group::write));
+            cluster.groups.forEach(group -> group.retryUntilDone(group.without(host), group::write));
         }
         host.start();
         if (draws.chance(0.3)) {
@@ -77,7 +77,7 @@ final class StorageEpisodes {
         }
         cluster.settle();
         // No one may have read it, and a later episode may corrupt the other replicas.
-        group.insist(group.hosts, group::write);
+        group.retryUntilDone(group.hosts, group::write);
         cluster.settle();
         compact(group, victim.host.replica(group).orElseThrow());
     }
@@ -89,7 +89,7 @@ final class StorageEpisodes {
             others.remove(draws.nextInt(others.size())).crash();
         }
         lagging.start();
-        group.insist(group.hosts, group::write);
+        group.retryUntilDone(group.hosts, group::write);
     }
 
     /** A host misses what all its groups compact, and then receives their snapshots at once, while its databases fail. */
@@ -128,8 +128,8 @@ final class StorageEpisodes {
     private void leaveBehind(SimulatedHost host, List<SimulatedGroup> groups) {
         host.crash();
         for (SimulatedGroup group : groups) {
-            group.insist(group.hosts, group::write);
-            group.insist(group.hosts, group::write);
+            group.retryUntilDone(group.hosts, group::write);
+            group.retryUntilDone(group.hosts, group::write);
             // The leader keeps entries for a follower until it has been silent for an election timeout.
             cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
             group.replicasOn(group.hosts).forEach(replica -> compact(group, replica));
@@ -137,6 +137,6 @@ final class StorageEpisodes {
     }
 
     private void compact(SimulatedGroup group, SimulatedReplica replica) {
-        group.insist(group.hosts, leader -> replica.node.compact());
+        group.retryUntilDone(group.hosts, leader -> replica.node.compact());
     }
 }

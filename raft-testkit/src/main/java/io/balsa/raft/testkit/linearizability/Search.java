@@ -92,7 +92,7 @@ final class Search<S, I, O> {
             }
             if (next != null) {
                 visit(next);
-            } else if (!retreat()) {
+            } else if (!backtrack()) {
                 return new Verdict.NotLinearizable(partition, order(), String.valueOf(deepest.state), stuck, steps);
             }
         }
@@ -119,7 +119,7 @@ final class Search<S, I, O> {
         }
     }
 
-    private boolean retreat() {
+    private boolean backtrack() {
         levels.pop();
         if (levels.isEmpty()) {
             return false;

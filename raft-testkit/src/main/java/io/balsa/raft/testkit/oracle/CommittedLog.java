@@ -84,14 +84,16 @@ final class CommittedLog {
     void requireSnapshot(SnapshotInfo snapshot, String origin) {
         if (snapshot.index() > size
                 || termAt(snapshot.index()) != snapshot.last().term()) {
-            throw new Violation("S6", origin + " covers uncommitted entries: " + snapshot + "; the commit index is " + size);
+            throw new Violation(
+                    "S6", origin + " covers uncommitted entries: " + snapshot + "; the commit index is " + size);
         }
         MembershipRows.Row row = membershipAsOf(snapshot.index());
         if (!row.equals(MembershipRows.Row.of(snapshot))) {
             throw new Violation(
                     "M8",
                     origin + ", " + snapshot + ", names the membership of " + snapshot.membershipIndex() + ", "
-                            + snapshot.membership() + ", but the membership at its last index is that of " + row.index() + ", "
+                            + snapshot.membership() + ", but the membership at its last index is that of " + row.index()
+                            + ", "
                             + row.membership());
         }
     }

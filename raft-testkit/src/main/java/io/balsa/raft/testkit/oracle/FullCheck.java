@@ -73,8 +73,7 @@ final class FullCheck {
 
     private void checkOne(ServerView view) {
         if (!view.log.hasCommitted(view.commitIndex)) {
-            throw new Violation(
-                    "S9", view.id + " lacks entries below its own commit index " + view.commitIndex);
+            throw new Violation("S9", view.id + " lacks entries below its own commit index " + view.commitIndex);
         }
         if (view.applied > view.commitIndex || view.commitIndex > view.log.last()) {
             throw new Violation("D6", view.id + " has applied " + view.applied + " of " + view.commitIndex);

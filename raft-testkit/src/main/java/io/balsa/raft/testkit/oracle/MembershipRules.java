@@ -89,7 +89,9 @@ final class MembershipRules {
                 : doMajoritiesMeet(before.voters().size(), after.voters().size(), common(before, after));
         if (!overlap) {
             throw new Violation(
-                    "M3", view.id + " has at " + row.index() + " " + after + " after " + before + ": the two allow disjoint quorums");
+                    "M3",
+                    view.id + " has at " + row.index() + " " + after + " after " + before
+                            + ": the two allow disjoint quorums");
         }
     }
 

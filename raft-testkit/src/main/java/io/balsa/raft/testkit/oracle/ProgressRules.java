@@ -61,7 +61,8 @@ final class ProgressRules {
         PeerProgress last = peer.last;
         if (now.matchIndex() > peer.acknowledged) {
             throw new Violation(
-                    "S11", self + " in term " + term + " has " + now + ", but the acknowledged value is " + peer.acknowledged);
+                    "S11",
+                    self + " in term " + term + " has " + now + ", but the acknowledged value is " + peer.acknowledged);
         }
         if (last != null
                 && (now.matchIndex() < peer.leastMatch

@@ -105,8 +105,8 @@ final class ReadAnswers {
         if (clocksAreWithinBounds && isHeld && committedLog.lastCommitTerm() > view.leaseTerm) {
             throw new Violation(
                     "R3",
-                    view.id + " reads by its lease of term " + view.leaseTerm + ", although an entry is committed in term "
-                            + committedLog.lastCommitTerm());
+                    view.id + " reads by its lease of term " + view.leaseTerm
+                            + ", although an entry is committed in term " + committedLog.lastCommitTerm());
         }
     }
 }

@@ -421,7 +421,8 @@ public final class SafetyOracle {
         long hash = EntryHashes.mix(committedLog.hashAt(index - 1), EntryHashes.of(run, index));
         if (index <= view.applied || run.term() != committedLog.termAt(index) || hash != committedLog.hashAt(index)) {
             throw new Violation(
-                    "S5", id + " applies at " + index + ", after " + view.applied + ", an entry other than the expected one");
+                    "S5",
+                    id + " applies at " + index + ", after " + view.applied + ", an entry other than the expected one");
         }
         view.applied = index;
         if (!committedLog.agreeOnResult(index, EntryHashes.of(result))) {

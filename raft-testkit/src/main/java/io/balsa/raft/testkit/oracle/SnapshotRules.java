@@ -44,11 +44,13 @@ final class SnapshotRules {
         long appliedAtCapture = captured.orElse(-1L);
         boolean isOfCaptured = appliedAtCapture >= 0
                 && snapshot.index() <= view.commitIndex
-                && committedLog.lastCommandUpTo(Math.max(appliedAtCapture, snapshot.index())) <= Math.min(appliedAtCapture, snapshot.index());
+                && committedLog.lastCommandUpTo(Math.max(appliedAtCapture, snapshot.index()))
+                        <= Math.min(appliedAtCapture, snapshot.index());
         if (!isOfCaptured) {
             throw new Violation(
                     "S5",
-                    view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture + " and committed " + view.commitIndex);
+                    view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture
+                            + " and committed " + view.commitIndex);
         }
         view.store().publish(snapshot);
     }

@@ -53,7 +53,8 @@ final class StartRules {
         if (base.index() > covered() || base.term() != committedLog.termAt(base.index())) {
             throw new Violation(
                     "D6",
-                    view.id + " has found a log that begins after " + base + ", and no snapshot of the earlier entries");
+                    view.id + " has found a log that begins after " + base
+                            + ", and no snapshot of the earlier entries");
         }
     }
 
@@ -200,9 +201,11 @@ final class StartRules {
      * overwritten by records after it. The server did once hold that log, and a leader will overwrite it again.
      */
     private boolean matchesOlderVersion(LogMirror held) {
-        boolean anew = found.last() == covered() && base.index() == covered();
+        boolean logIsEmpty = found.last() == covered() && base.index() == covered();
         boolean beginning = known.has(found.last(), found.lastTerm(), found.hashAt(found.last()));
-        return (anew || (beginning && (base.index() <= covered() || view.store().mayBeginAfter(base.index()))))
+        return (logIsEmpty
+                        || (beginning
+                                && (base.index() <= covered() || view.store().mayBeginAfter(base.index()))))
                 && promised.isAtLeastAsUpToDateAs(held.position())
                 && promised.isAtLeastAsUpToDateAs(view.store().promisedWith(found));
     }

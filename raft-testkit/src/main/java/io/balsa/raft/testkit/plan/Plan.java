@@ -330,11 +330,11 @@ public record Plan(
 
     /** The seeds given to a joining node: the other voters, without the details that it cannot know. */
     public static Membership without(Membership membership, NodeId joining) {
-        List<Member> greeters = membership.voters().stream()
+        List<Member> seedMembers = membership.voters().stream()
                 .filter(id -> !id.equals(joining))
                 .map(id -> new Member(id, membership.member(id).orElseThrow().address()))
                 .toList();
-        return Membership.ofVoters(greeters);
+        return Membership.ofVoters(seedMembers);
     }
 
     private static Membership initialMembership(Draws options) {

@@ -50,8 +50,8 @@ public final class SeededDecisions implements Decisions {
         long most = draws.logUniform(SECOND / 10, 2 * SECOND);
         for (long at = draws.between(0, most); at < plan.timing().chaosNanos(); at += draws.between(most / 10, most)) {
             int notified = 1 + draws.nextInt(plan.size());
-            scheduledFaults.add(
-                    new ScheduledFault(scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, notified, 0, draws.nextLong()));
+            scheduledFaults.add(new ScheduledFault(
+                    scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, notified, 0, draws.nextLong()));
         }
     }
 

@@ -122,7 +122,7 @@ public final class DatabaseScenario {
 
         cluster.network().endFaults(); // only the next checkpoint makes up for a lost hash report, and none follows
         restartBeforeReport(victim);
-        cluster.insist(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
+        cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.pass(10 * LifecycleCluster.SECOND);
         require(isQuarantined(id), "a restart hid a divergence");
 

@@ -100,8 +100,8 @@ public final class HistoryScenario {
 
     private void requireSeparate() {
         for (LifecycleCluster.Instance instance : cluster.all()) {
-            String alien = instance.store().id() == 3 ? "own" : "foreign";
-            if (instance.end().isDone() || instance.journal().stream().anyMatch(line -> line.startsWith(alien))) {
+            String otherPrefix = instance.store().id() == 3 ? "own" : "foreign";
+            if (instance.end().isDone() || instance.journal().stream().anyMatch(line -> line.startsWith(otherPrefix))) {
                 throw new Violation(
                         "H1",
                         "another history reached node " + instance.store().id() + ": " + instance.journal() + ", "

@@ -191,7 +191,7 @@ public final class LifecycleCluster {
     }
 
     /** Repeats a request to the leader among these nodes until it succeeds. */
-    <T> T insist(Function<RaftNode, CompletableFuture<T>> request, int... among) {
+    <T> T retryUntilDone(Function<RaftNode, CompletableFuture<T>> request, int... among) {
         for (long end = world.nowNanos() + PATIENCE_NANOS; ; pass(200 * MILLISECOND)) {
             CompletableFuture<T> result = finish(request.apply(awaitLeader(among).node));
             if (!result.isCompletedExceptionally()) {
@@ -210,7 +210,7 @@ public final class LifecycleCluster {
 
     /** Commits a command, and waits until all these nodes have applied and stored it. */
     void write(String command, int... among) {
-        insist(node -> node.propose(command.getBytes(StandardCharsets.UTF_8)), among);
+        retryUntilDone(node -> node.propose(command.getBytes(StandardCharsets.UTF_8)), among);
         await(
                 command + " on " + Arrays.toString(among),
                 () -> Arrays.stream(among).allMatch(id -> get(id).journal.contains(command)));

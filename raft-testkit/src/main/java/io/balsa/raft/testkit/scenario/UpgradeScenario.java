@@ -52,8 +52,8 @@ public final class UpgradeScenario {
         for (int id = 1; id <= 4; id++) {
             replace(id, UPGRADED);
         }
-        cluster.insist(node -> node.features().activate(TARGET), 1, 2, 3);
-        cluster.insist(UpgradeScenario::addLearner, 1, 2, 3);
+        cluster.retryUntilDone(node -> node.features().activate(TARGET), 1, 2, 3);
+        cluster.retryUntilDone(UpgradeScenario::addLearner, 1, 2, 3);
         cluster.pass(draws.between(0, 200 * LifecycleCluster.MILLISECOND));
         cluster.restart(4);
         cluster.write("after", 1, 2, 3, 4);

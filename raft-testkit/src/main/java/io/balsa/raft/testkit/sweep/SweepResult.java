@@ -38,11 +38,11 @@ public record SweepResult(
         }
     }
 
-    /** The number of seeds from which an event that never occurred counts as a shortfall. */
-    public static final long LEAST_JUDGED = 500;
+    /** The minimum sweep size at which a mark that was never seen counts as a shortfall. */
+    public static final long MIN_SEEDS_FOR_MARKS = 500;
 
     /** The minimum number of operations per simulated second. */
-    public static final double LEAST_OPERATIONS = 20;
+    public static final double MIN_OPERATIONS_PER_SECOND = 20;
 
     private static double perSecond(long amount, long nanos) {
         return nanos == 0 ? 0 : 1e9 * (double) amount / (double) nanos;
@@ -71,16 +71,16 @@ public record SweepResult(
             return shortfalls;
         }
         coverage.missing(seeds).forEach(missed -> shortfalls.add(missed.toString()));
-        if (seeds >= LEAST_JUDGED) {
-            for (Mark mark : coverage.dead()) {
+        if (seeds >= MIN_SEEDS_FOR_MARKS) {
+            for (Mark mark : coverage.unseenMarks()) {
                 shortfalls.add(mark.label() + ": never seen");
             }
-            if (volume.operationsPerSecond() < LEAST_OPERATIONS) {
+            if (volume.operationsPerSecond() < MIN_OPERATIONS_PER_SECOND) {
                 shortfalls.add(String.format(
                         Locale.ROOT,
                         "client operations per simulated second: %.1f, but should be at least %.0f",
                         volume.operationsPerSecond(),
-                        LEAST_OPERATIONS));
+                        MIN_OPERATIONS_PER_SECOND));
             }
         }
         return shortfalls;
@@ -92,7 +92,7 @@ public record SweepResult(
     }
 
     /** Simulated seconds per second of CPU time. */
-    public double speedOfCore() {
+    public double speedPerCpu() {
         return perSecond(volume.simulatedNanos, cpuNanos) / 1e9;
     }
 
@@ -107,7 +107,7 @@ public record SweepResult(
                 seeds,
                 (double) volume.simulatedNanos / 1e9,
                 speed(),
-                speedOfCore(),
+                speedPerCpu(),
                 volume.operationsPerSecond(),
                 perSecond(volume.events, wallNanos),
                 volume.scheduledFaults,

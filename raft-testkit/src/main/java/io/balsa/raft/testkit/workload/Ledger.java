@@ -33,7 +33,7 @@ public final class Ledger {
     private static final class Tally {
         private int applied;
         private int acknowledged;
-        private int perhaps; // pending, or with an unknown outcome
+        private int unresolved; // pending, or with an unknown outcome
     }
 
     private final Function<byte[], String> format;
@@ -148,7 +148,7 @@ public final class Ledger {
 
     /** Records a proposal. The array must not be modified afterwards. */
     public long propose(byte[] command) {
-        tally(command).perhaps++;
+        tally(command).unresolved++;
         trace.accept(() -> "propose " + format.apply(command));
         return begin();
     }
@@ -159,7 +159,7 @@ public final class Ledger {
         trace.accept(() -> format.apply(command) + " is acknowledged at " + done.index() + ", with the result "
                 + ByteFormat.of(done.result()));
         Tally tally = tally(command);
-        tally.perhaps--;
+        tally.unresolved--;
         tally.acknowledged++;
         Entry entry = entry(done.index());
         if (entry == null || !entry.command.equals(ByteBuffer.wrap(command))) {
@@ -197,7 +197,7 @@ public final class Ledger {
             answers.count(Answers.Kind.UNKNOWN);
         } else {
             answers.count(Answers.Kind.REFUSED);
-            tally(command).perhaps--;
+            tally(command).unresolved--;
         }
     }
 
@@ -223,11 +223,11 @@ public final class Ledger {
     /** At the end of a run: nothing that was refused has taken effect, and nothing was lost or applied twice (R5, R6). */
     public void finish() {
         tallies.forEach((command, tally) -> {
-            if (tally.applied < tally.acknowledged || tally.applied > tally.acknowledged + tally.perhaps) {
+            if (tally.applied < tally.acknowledged || tally.applied > tally.acknowledged + tally.unresolved) {
                 throw new Violation(
                         "R6",
                         format.apply(bytes(command)) + " was applied " + tally.applied + " times, acknowledged "
-                                + tally.acknowledged + " times, and had an unknown outcome " + tally.perhaps
+                                + tally.acknowledged + " times, and had an unknown outcome " + tally.unresolved
                                 + " times");
             }
         });

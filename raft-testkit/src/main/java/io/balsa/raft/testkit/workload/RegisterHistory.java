@@ -174,7 +174,8 @@ final class RegisterHistory {
             throw new Violation("R1", verdict.explanation());
         }
         if (sample && search() instanceof Verdict.NotLinearizable otherwise) {
-            throw new Violation("R1", "the log order explains all results, but the checker reports: " + otherwise.explanation());
+            throw new Violation(
+                    "R1", "the log order explains all results, but the checker reports: " + otherwise.explanation());
         }
     }
 

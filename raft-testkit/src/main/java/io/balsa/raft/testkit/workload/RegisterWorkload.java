@@ -358,8 +358,7 @@ public final class RegisterWorkload implements Workload {
                 Ledger.requireAnswer(failure);
                 ledger.answers().count(Kind.READ_REFUSED);
             } else if (machine.lastIndex() < least) {
-                throw new Violation(
-                        "R2", "a server has applied " + machine.lastIndex() + " but reports " + least);
+                throw new Violation("R2", "a server has applied " + machine.lastIndex() + " but reports " + least);
             } else {
                 ledger.answers().count(Kind.READ_LOCALLY);
             }

@@ -62,7 +62,7 @@ final class Replay<M extends StateMachine> {
                 found = Optional.of(new Difference(
                         Optional.of(entry),
                         false,
-                        entry.who() + " " + entry.reply()
+                        entry.actor() + " " + entry.reply()
                                 + ", a new state machine to which the same commands were applied " + reply));
             }
         }

@@ -73,54 +73,54 @@ final class SessionClient {
     boolean take(Call call) {
         Draws chance = call.chance();
         opening.ifPresent(line -> line.abandonSlowRequests(call));
-        held.ifPresent(its -> its.line.moveTo(call));
-        held.ifPresent(its -> its.line.abandonSlowRequests(call));
+        held.ifPresent(open -> open.line.moveTo(call));
+        held.ifPresent(open -> open.line.abandonSlowRequests(call));
         if (held.isEmpty()) {
             return opening.isEmpty() && open(call);
         }
-        Held its = held.get();
+        Held open = held.get();
         if (chance.chance(0.1)) {
-            repeat(its, call);
+            repeat(open, call);
         }
         if (chance.chance(0.03)) {
-            reuseNumber(its, call);
+            reuseNumber(open, call);
         }
         if (chance.chance(0.03)) {
-            die(its, call);
+            die(open, call);
             return false;
         }
-        return maintainSession(its, call);
+        return maintainSession(open, call);
     }
 
     /** Abandons all pending requests. */
     void abandonPending() {
         opening.ifPresent(ClientChannel::abandonPending);
-        held.ifPresent(its -> its.line.abandonPending());
+        held.ifPresent(open -> open.line.abandonPending());
         left.forEach(ClientChannel::abandonPending);
     }
 
-    private void leave(Held its) {
+    private void leave(Held open) {
         held = Optional.empty();
-        left.add(its.line);
+        left.add(open.line);
     }
 
-    private boolean maintainSession(Held its, Call call) {
+    private boolean maintainSession(Held open, Call call) {
         Draws chance = call.chance();
-        if (!its.open.isEmpty() && chance.chance(0.7)) {
-            List<Long> numbers = List.copyOf(its.open.keySet());
+        if (!open.open.isEmpty() && chance.chance(0.7)) {
+            List<Long> numbers = List.copyOf(open.open.keySet());
             long sequence = numbers.get(chance.nextInt(numbers.size()));
-            PendingCommand asked = its.asked(sequence);
+            PendingCommand asked = open.asked(sequence);
             ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(asked.command()));
-            await(its, sequence, its.session.resolve(sequence), call);
+            await(open, sequence, open.session.resolve(sequence), call);
             return true;
         }
         if (chance.chance(0.03)) {
-            settle(its, its.session.keepAlive(), call);
+            settle(open, open.session.keepAlive(), call);
             return true;
         }
         if (chance.chance(0.01)) {
-            leave(its);
-            settle(its, its.session.end(), call);
+            leave(open);
+            settle(open, open.session.end(), call);
             return true;
         }
         return false;
@@ -158,88 +158,89 @@ final class SessionClient {
 
     /** Proposes a command in the session. */
     void propose(PendingCommand asked, Call call) {
-        Held its = held.orElseThrow();
+        Held open = held.orElseThrow();
         watch.onProposed(asked.command());
         boolean waits = !call.chance().chance(0.1);
-        long sequence = its.session.nextSequence();
-        its.open.put(sequence, asked);
-        await(its, sequence, its.session.propose(asked.command().clone()), waits ? call : call.without());
+        long sequence = open.session.nextSequence();
+        open.open.put(sequence, asked);
+        await(open, sequence, open.session.propose(asked.command().clone()), waits ? call : call.without());
         if (!waits) {
             call.done().run();
         }
     }
 
-    private void await(Held its, long sequence, CompletableFuture<Applied> answer, Call call) {
+    private void await(Held open, long sequence, CompletableFuture<Applied> answer, Call call) {
         var unused = answer.whenComplete((Applied done, @Nullable Throwable failure) -> ledger.check(() -> {
-            if (!its.line.isGone() && its.open.containsKey(sequence)) {
-                conclude(its, sequence, done, failure);
+            if (!open.line.isGone() && open.open.containsKey(sequence)) {
+                conclude(open, sequence, done, failure);
             }
             call.done().run();
         }));
     }
 
-    private void conclude(Held its, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
-        PendingCommand asked = its.asked(sequence);
+    private void conclude(Held open, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
+        PendingCommand asked = open.asked(sequence);
         if (failure instanceof UnresolvedCommandException) {
             listener.onOpen(asked, failure);
             return;
         }
-        its.open.remove(sequence);
+        open.open.remove(sequence);
         if (done != null) {
             listener.onDone(asked, done);
         } else if (failure != null) {
-            dropIfExpired(its, failure);
+            dropIfExpired(open, failure);
             listener.onFailed(asked, failure);
         }
     }
 
     /** Drops an expired session. Its unknown outcomes stay unknown. */
-    private void dropIfExpired(Held its, Throwable failure) {
-        if (failure instanceof SessionExpiredException && held.equals(Optional.of(its))) {
-            ledger.log(() -> "session " + its.session.id() + " has expired");
-            leave(its);
+    private void dropIfExpired(Held open, Throwable failure) {
+        if (failure instanceof SessionExpiredException && held.equals(Optional.of(open))) {
+            ledger.log(() -> "session " + open.session.id() + " has expired");
+            leave(open);
         }
     }
 
-    private void settle(Held its, CompletableFuture<Void> answer, Call call) {
+    private void settle(Held open, CompletableFuture<Void> answer, Call call) {
         var unused = answer.whenComplete((Void done, @Nullable Throwable failure) -> ledger.check(() -> {
             if (failure != null) {
                 requireAnswer(failure);
-                dropIfExpired(its, failure);
+                dropIfExpired(open, failure);
             }
             call.done().run();
         }));
     }
 
     /** Ends the process, and resumes the session in a new one from the saved state. */
-    private void die(Held its, Call call) {
-        SortedMap<Long, byte[]> unresolved = its.session.unresolved();
-        if (!unresolved.keySet().equals(its.open.keySet())) {
+    private void die(Held open, Call call) {
+        SortedMap<Long, byte[]> unresolved = open.session.unresolved();
+        if (!unresolved.keySet().equals(open.open.keySet())) {
             throw new Violation(
                     "R4",
-                    "session " + its.session.id() + " reports " + unresolved.keySet()
-                            + " as unresolved, but the client is waiting for " + its.open.keySet());
+                    "session " + open.session.id() + " reports " + unresolved.keySet()
+                            + " as unresolved, but the client is waiting for " + open.open.keySet());
         }
-        its.line.end();
+        open.line.end();
         ClientChannel line = new ClientChannel(ledger, call);
         RaftSession again = RaftSession.resume(
-                line, its.session.id(), its.session.nextSequence(), unresolved, SessionRetry.never());
-        held = Optional.of(new Held(again, line, new TreeMap<>(its.open)));
+                line, open.session.id(), open.session.nextSequence(), unresolved, SessionRetry.never());
+        held = Optional.of(new Held(again, line, new TreeMap<>(open.open)));
     }
 
     /** Sends a completed request again. */
-    private void repeat(Held its, Call call) {
-        its.line
+    private void repeat(Held open, Call call) {
+        open.line
                 .anyAnswered(call.chance())
                 .ifPresent(earlier ->
                         ask(call, earlier.request(), again -> SessionWatch.requireRepetition(earlier.answer(), again)));
     }
 
     /** Sends a different command with a used sequence number. */
-    private void reuseNumber(Held its, Call call) {
-        its.line.anyAnswered(call.chance()).ifPresent(earlier -> {
+    private void reuseNumber(Held open, Call call) {
+        open.line.anyAnswered(call.chance()).ifPresent(earlier -> {
             long sequence = earlier.sequence();
-            byte[] request = new SessionRequest.Command(its.session.id(), sequence, 0, SessionWatch.never()).encode();
+            byte[] request = new SessionRequest.Command(open.session.id(), sequence, 0, SessionWatch.forbiddenCommand())
+                    .encode();
             ask(call, request, SessionWatch::requireRefusal);
         });
     }

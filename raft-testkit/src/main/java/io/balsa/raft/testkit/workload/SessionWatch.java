@@ -33,7 +33,7 @@ final class SessionWatch {
     }
 
     /** A command that must never be applied, because it is sent with a used sequence number. */
-    static ByteBuffer never() {
+    static ByteBuffer forbiddenCommand() {
         return NEVER.duplicate();
     }
 
@@ -45,8 +45,7 @@ final class SessionWatch {
             throw new Violation("R4", "a command of a session is applied again: " + describe(command));
         }
         if (bytes.equals(NEVER)) {
-            throw new Violation(
-                    "R4", "a command with a reused sequence number is applied: " + describe(command));
+            throw new Violation("R4", "a command with a reused sequence number is applied: " + describe(command));
         }
     }
 
@@ -65,8 +64,7 @@ final class SessionWatch {
         boolean refused = refusal.equals(Optional.of(SessionRefusal.ALREADY_ACKNOWLEDGED))
                 || refusal.equals(Optional.of(SessionRefusal.SESSION_EXPIRED));
         if (!same && !refused) {
-            throw new Violation(
-                    "R4", "a request was applied at " + first.index() + ", was retried, and got " + again);
+            throw new Violation("R4", "a request was applied at " + first.index() + ", was retried, and got " + again);
         }
     }
 

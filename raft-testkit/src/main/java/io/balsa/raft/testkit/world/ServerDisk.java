@@ -19,7 +19,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     private boolean cutsAfterHardState;
     private boolean wroteHardState;
     private boolean betweenWrites;
-    private boolean powerless;
+    private boolean lostPower;
     private boolean hit;
     private boolean suspended;
     private int publicationsToCut; // 0 if no power cut is armed
@@ -59,8 +59,8 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Whether the power was cut, so that the machine is about to crash. */
-    public boolean isPowerless() {
-        return powerless;
+    public boolean hasLostPower() {
+        return lostPower;
     }
 
     /** Arms a power cut between the write of the term and vote and the write of the entries of the same batch. */
@@ -115,7 +115,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         hit = false;
         syncHasFailed = false;
         receptionHasFailed = false;
-        powerless = false;
+        lostPower = false;
         betweenWrites = false;
         wroteHardState = false;
     }
@@ -159,7 +159,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         if ((operationsToCut > 0 && --operationsToCut == 0)
                 || cutsAtWrite(operation, file)
                 || cutsPublication(operation, file)) {
-            powerless = true;
+            lostPower = true;
             betweenWrites = wroteHardState && isLogCorruption(file);
             throw new SimulatedDisk.PowerCut(draws.nextDouble());
         }

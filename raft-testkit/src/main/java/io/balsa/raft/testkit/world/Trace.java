@@ -30,5 +30,5 @@ public interface Trace {
     }
 
     /** Records a message event. These are numerous, so most traces ignore them. */
-    default void log(long nanos, MessageEvent passage, Message message) {}
+    default void log(long nanos, MessageEvent messageEvent, Message message) {}
 }

@@ -147,9 +147,9 @@ public final class World {
     }
 
     /** Adds a message event to the trace, if there is one. */
-    public void log(Trace.MessageEvent passage, Message message) {
+    public void log(Trace.MessageEvent messageEvent, Message message) {
         if (trace.isPresent()) {
-            trace.get().log(nowNanos, passage, message);
+            trace.get().log(nowNanos, messageEvent, message);
         }
     }
 }

@@ -26,14 +26,14 @@ class CoverageTest {
     private final Coverage coverage = new Coverage();
 
     @Test
-    @DisplayName("misses every floor, and every mark, of a run that did nothing")
+    @DisplayName("reports every floor and every mark as missed for a run that did nothing")
     void missesAll() {
         assertThat(coverage.missing(2_000))
                 .extracting(Coverage.Shortfall::counter)
                 .contains(Counter.ELECTIONS_WON, Counter.FIGURE_8, Counter.LIVENESS_RUN)
                 .contains(Counter.SNAPSHOTS_TAKEN, Counter.TRANSFERS, Counter.DUPLICATES_SUPPRESSED)
                 .doesNotContain(Counter.LIVENESS_INCONCLUSIVE);
-        assertThat(coverage.dead()).contains(Mark.SENT_READ_REPLY, Mark.ROLE_LEADER);
+        assertThat(coverage.unseenMarks()).contains(Mark.SENT_READ_REPLY, Mark.ROLE_LEADER);
     }
 
     @ParameterizedTest(name = "{0} elections in {1} seeds: missed is {2}")
@@ -48,7 +48,7 @@ class CoverageTest {
     }
 
     @ParameterizedTest(name = "{0} inconclusive in {1} seeds: missed is {2}")
-    @DisplayName("lets fewer than one seed in a hundred be inconclusive, and four in a short sweep")
+    @DisplayName("allows under 1% of the seeds to be inconclusive, or up to four in a short sweep")
     @CsvSource({"19,2000,false", "20,2000,true", "4,50,false", "5,50,true"})
     void hasACeiling(long inconclusive, long seeds, boolean missed) {
         coverage.count(Counter.LIVENESS_INCONCLUSIVE, inconclusive);
@@ -97,7 +97,7 @@ class CoverageTest {
     void marksEveryKind() {
         List<String> kinds = new ArrayList<>();
         for (Class<?> input : Input.class.getPermittedSubclasses()) {
-            if (input != Input.FromHost.class) { // HostCounter has a floor for each of these
+            if (input != Input.FromHost.class) { // host inputs have floors in HostCounter instead of marks
                 // A mark's name is its printed label, so three of them keep the inputs' former names.
                 String name = input.getSimpleName().replace("DiskSpace", "Room").replace("Chunk", "Piece");
                 kinds.add(mark("INPUT", name));

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Test;
 @DisplayName("When a leader promotes a learner, the oracle")
 class CatchUpRulesTest {
 
-    private static final Membership LEARNS = members(new long[] {1}, new long[0], new long[] {2});
+    private static final Membership WITH_LEARNER = members(new long[] {1}, new long[0], new long[] {2});
 
-    private final CommittedLog committedLog = new CommittedLog(LEARNS);
-    private final ServerView leader = new ServerView(N1, Optional.empty(), committedLog, LEARNS);
-    private final ServerView learner = new ServerView(N2, Optional.empty(), committedLog, LEARNS);
+    private final CommittedLog committedLog = new CommittedLog(WITH_LEARNER);
+    private final ServerView leader = new ServerView(N1, Optional.empty(), committedLog, WITH_LEARNER);
+    private final ServerView learner = new ServerView(N2, Optional.empty(), committedLog, WITH_LEARNER);
 
     @BeforeEach
     void lead() {
@@ -60,18 +60,18 @@ class CatchUpRulesTest {
     }
 
     private void losesAllAfter(long last) {
-        LogMirror held = new LogMirror(committedLog, new MembershipRows.Row(0, LEARNS));
+        LogMirror held = new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER));
         held.copyFrom(learner.store().log);
-        learner.store().log.copyFrom(new LogMirror(committedLog, new MembershipRows.Row(0, LEARNS)));
+        learner.store().log.copyFrom(new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER)));
         learnerHas(last);
         learner.store().damaged(new LogPosition(9, 1), held);
     }
 
-    private void tellsThatItHas(long last) {
+    private void reportsLossAfter(long last) {
         leaderHears(new AppendEntriesRejected(2, N2, N1, 10, new LogPosition(last, 1), true));
     }
 
-    private void getsVote() {
+    private void promote() {
         EntryRun run = change(10, 2, voters(1, 2));
         append(run);
         leader.catchUp.onAppended(
@@ -94,7 +94,7 @@ class CatchUpRulesTest {
     void hasAll() {
         learnerHas(9);
 
-        getsVote();
+        promote();
     }
 
     @Test
@@ -102,7 +102,7 @@ class CatchUpRulesTest {
     void hasLess() {
         learnerHas(8);
 
-        assertViolates("L6", this::getsVote);
+        assertViolates("L6", this::promote);
     }
 
     @Test
@@ -112,7 +112,7 @@ class CatchUpRulesTest {
         acknowledges(9);
         losesAllAfter(3);
 
-        getsVote();
+        promote();
     }
 
     @Test
@@ -121,9 +121,9 @@ class CatchUpRulesTest {
         learnerHas(9);
         acknowledges(9);
         losesAllAfter(3);
-        tellsThatItHas(3);
+        reportsLossAfter(3);
         acknowledges(4);
 
-        assertViolates("L6", this::getsVote);
+        assertViolates("L6", this::promote);
     }
 }

@@ -94,7 +94,7 @@ final class LifecycleScenariosTest {
     void anActivationThatNamesLibraryLevelTwoKeepsAHigherOne() {
         bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2));
 
-        cluster.insist(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
+        cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
 
         assertThat(status(1).active()).isEqualTo(new Levels(Levels.LATEST_LIBRARY, 2));
     }
@@ -123,7 +123,7 @@ final class LifecycleScenariosTest {
         cluster.killAll();
         bootstrap(SupportedLevels.BASELINE);
         upgradeAll();
-        cluster.insist(node -> node.features().activate(new Levels(2, 1)), 1, 2, 3);
+        cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 1)), 1, 2, 3);
         cluster.start(foreign, TWO);
 
         assertRefused(node -> node.membership().addVoter(4, address(4)), "catch up");
@@ -138,7 +138,7 @@ final class LifecycleScenariosTest {
     @Test
     void aSilentOrOutdatedLearnerBlocksActivation() {
         bootstrap(TWO);
-        cluster.insist(node -> node.membership().addLearner(4, address(4)), 1, 2, 3);
+        cluster.retryUntilDone(node -> node.membership().addLearner(4, address(4)), 1, 2, 3);
 
         assertRefused(node -> node.features().activate(new Levels(2, 2)), "node 4 did not reply");
         cluster.start(cluster.newStore(4, 1, 2, 3), SupportedLevels.DEFAULT);
@@ -166,7 +166,7 @@ final class LifecycleScenariosTest {
     @Test
     void anOutdatedJoinerStopsAndNeverVotes() {
         bootstrap(TWO);
-        cluster.insist(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
+        cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
         cluster.start(cluster.newStore(4, 1, 2, 3), SupportedLevels.DEFAULT);
 
         assertRefused(node -> node.membership().addVoter(4, address(4)), "catch up");
@@ -177,7 +177,7 @@ final class LifecycleScenariosTest {
     @Test
     void aDowngradedNodeAppliesNothingBeyondTheActivation() {
         cluster.start(cluster.newStore(1, 1), TWO);
-        cluster.insist(node -> node.features().activate(new Levels(2, 2)), 1);
+        cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1);
         cluster.write("new command", 1);
 
         cluster.start(cluster.get(1).store(), SupportedLevels.DEFAULT);
@@ -196,7 +196,7 @@ final class LifecycleScenariosTest {
         cluster.start(survivor, TWO);
         cluster.start(cluster.newStore(2, 1), TWO);
 
-        cluster.insist(node -> node.membership().addVoter(2, address(2)), 1);
+        cluster.retryUntilDone(node -> node.membership().addVoter(2, address(2)), 1);
         cluster.write("second", 1, 2);
 
         assertThat(status(2).historyId())

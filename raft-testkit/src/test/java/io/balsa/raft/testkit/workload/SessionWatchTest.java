@@ -52,10 +52,10 @@ class SessionWatchTest {
 
     @Test
     @DisplayName("reject an applied command with a reused sequence number")
-    void never() {
-        ByteBuffer never = SessionWatch.never();
-        byte[] command = new byte[never.remaining()];
-        never.get(command);
+    void forbiddenCommand() {
+        ByteBuffer forbiddenCommand = SessionWatch.forbiddenCommand();
+        byte[] command = new byte[forbiddenCommand.remaining()];
+        forbiddenCommand.get(command);
 
         assertViolates(() -> applies(5, command));
     }
