@@ -99,7 +99,7 @@ class ExplorationTest {
     void findsCountingOfUnsyncedEntries() {
         Scope scope = Scope.of("early belief", 2)
                 .atMost(1, Budget.ELECTIONS)
-                .with(RuntimeBehaviour.BELIEVES_TOO_EARLY)
+                .with(RuntimeBehaviour.REPORTS_DURABLE_TOO_EARLY)
                 .deafToPromises();
 
         assertFinds(scope, "S7: ");

@@ -79,11 +79,11 @@ final class History {
             return known;
         }
         pasts.add(past);
-        marks.add(renaming -> "past " + inWords(past, renaming));
+        marks.add(renaming -> "past " + canonicalText(past, renaming));
         return pasts.size() - 1;
     }
 
-    private String inWords(Past past, Renaming renaming) {
+    private String canonicalText(Past past, Renaming renaming) {
         List<Long> leaders = past.leaders.stream()
                 .map(leader -> leader == 0 ? 0 : renaming.of(leader))
                 .toList();

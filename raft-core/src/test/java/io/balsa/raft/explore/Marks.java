@@ -29,8 +29,8 @@ final class Marks {
     }
 
     /** Adds the hashes of an item to those of a state. */
-    void addTo(long[] sums, int thing) {
-        int from = thing * sums.length;
+    void addTo(long[] sums, int item) {
+        int from = item * sums.length;
         for (int i = 0; i < sums.length; i++) {
             sums[i] += marks[from + i];
         }

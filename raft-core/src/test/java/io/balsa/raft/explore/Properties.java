@@ -10,14 +10,14 @@ final class Properties {
     private final History history;
     private final Messages messages;
     private final View[] views;
-    private final boolean listens;
+    private final boolean checksAcknowledgements;
 
     Properties(Scope scope, LogTree logs, History history, Messages messages) {
         this.logs = logs;
         this.history = history;
         this.messages = messages;
         views = new View[scope.servers()];
-        listens = scope.listens();
+        checksAcknowledgements = scope.checksAcknowledgements();
     }
 
     /** Sets a server's state after the step that is checked next. */
@@ -127,7 +127,7 @@ final class Properties {
 
     /** Entries that a follower acknowledges to the leader of a term are on its disk, and match the leader's. */
     void checkSent(int server, int message) {
-        if (!listens || !(messages.get(message) instanceof AppendEntriesAccepted accepted)) {
+        if (!checksAcknowledgements || !(messages.get(message) instanceof AppendEntriesAccepted accepted)) {
             return;
         }
         View leader = views[(int) accepted.to().value() - 1];

@@ -7,7 +7,7 @@ enum RuntimeBehaviour {
     /** Sends messages immediately that should wait for the sync. */
     SENDS_BEFORE_SYNC,
     /** Reports writes as durable as soon as they start. */
-    BELIEVES_TOO_EARLY,
+    REPORTS_DURABLE_TOO_EARLY,
     /** Persists the term but not the vote. */
     FORGETS_VOTES
 }

@@ -54,9 +54,9 @@ final class Scope {
     private long terms = 1;
     private int batch = 1;
     private boolean heartbeats;
-    private boolean careful;
+    private boolean preVote;
     private RuntimeBehaviour behaviour = RuntimeBehaviour.SOUND;
-    private boolean listens = true;
+    private boolean checksAcknowledgements = true;
 
     private Scope(String name, int servers) {
         this.name = name;
@@ -97,8 +97,8 @@ final class Scope {
     }
 
     /** Enables PreVote and CheckQuorum, and lets a follower's contact with its leader expire. */
-    Scope careful() {
-        careful = true;
+    Scope preVote() {
+        preVote = true;
         settings = setup().settings();
         return this;
     }
@@ -122,7 +122,7 @@ final class Scope {
 
     /** Disables the check of acknowledgements against the disk, to expose the consequences of a false one. */
     Scope deafToPromises() {
-        listens = false;
+        checksAcknowledgements = false;
         return this;
     }
 
@@ -150,8 +150,8 @@ final class Scope {
         return heartbeats;
     }
 
-    boolean isCareful() {
-        return careful;
+    boolean usesPreVote() {
+        return preVote;
     }
 
     RuntimeBehaviour behaviour() {
@@ -159,8 +159,8 @@ final class Scope {
     }
 
     /** Whether a message that acknowledges more than the disk holds is a violation by itself. */
-    boolean listens() {
-        return listens;
+    boolean checksAcknowledgements() {
+        return checksAcknowledgements;
     }
 
     /** Whether all servers start in the same state, and so differ only in their ids. */

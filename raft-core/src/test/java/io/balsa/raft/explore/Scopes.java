@@ -40,7 +40,7 @@ final class Scopes {
                         .atMost(1, CRASHES)
                         .atMost(1, TICKS),
                 pair("PreVote and CheckQuorum")
-                        .careful()
+                        .preVote()
                         .terms(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, CRASHES),
@@ -60,7 +60,7 @@ final class Scopes {
                 trio("three servers, a crash").terms(2).atMost(2, ELECTIONS).atMost(1, CRASHES),
                 trio("three servers, a command").terms(2).atMost(2, ELECTIONS).atMost(1, PROPOSALS),
                 trio("three servers, PreVote and CheckQuorum")
-                        .careful()
+                        .preVote()
                         .terms(1)
                         .atMost(2, ELECTIONS)
                         .atMost(1, CRASHES),

@@ -43,7 +43,7 @@ final class Server {
     private TestDisk written;
     private RaftCore core;
     private long now;
-    private long handedOut;
+    private long appliedIndex;
     private long lastNumber;
     private int inputsSinceWork;
     private Promise promise = new Promise(0, LogTree.EMPTY);
@@ -107,7 +107,7 @@ final class Server {
     private void restart() {
         waiting.clear();
         written = durable.copy();
-        handedOut = durable.baseIndex();
+        appliedIndex = durable.baseIndex();
         lastNumber = 0;
         inputsSinceWork = 0;
         core = started();
@@ -130,7 +130,7 @@ final class Server {
             }
             if (ready.mustSync() || !waiting.isEmpty()) {
                 waiting.add(ready);
-                if (scope.behaviour() == RuntimeBehaviour.BELIEVES_TOO_EARLY) {
+                if (scope.behaviour() == RuntimeBehaviour.REPORTS_DURABLE_TOO_EARLY) {
                     step(new Input.Persisted(ready.number()));
                 }
             } else if (scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC) {
@@ -151,8 +151,8 @@ final class Server {
 
     /** "No append … removes or replaces an index that is committed or applied." */
     private void write(EntryRun run) {
-        if (run.firstIndex() <= handedOut) {
-            throw new Violation("D5: " + self + " overwrites " + run + " but has committed " + handedOut);
+        if (run.firstIndex() <= appliedIndex) {
+            throw new Violation("D5: " + self + " overwrites " + run + " but has committed " + appliedIndex);
         }
         written.write(run);
     }
@@ -164,7 +164,7 @@ final class Server {
         List<EntryRun> runs = ready.committed();
         long next = runs.isEmpty()
                 ? ready.commitIndex() + 1
-                : Math.max(handedOut + 1, runs.get(0).firstIndex());
+                : Math.max(appliedIndex + 1, runs.get(0).firstIndex());
         for (EntryRun run : runs) {
             boolean follows = run.firstIndex() <= next;
             for (; follows && next <= Math.min(run.lastIndex(), ready.commitIndex()); next++) {
@@ -175,11 +175,11 @@ final class Server {
                         "S5: " + self + " applies " + run + " as " + next + " but has " + logs.text(logs.of(written)));
             }
         }
-        if (ready.commitIndex() < handedOut || next != ready.commitIndex() + 1) {
+        if (ready.commitIndex() < appliedIndex || next != ready.commitIndex() + 1) {
             throw new Violation(
-                    "S5: " + self + " applies " + runs + " for " + handedOut + " to " + ready.commitIndex());
+                    "S5: " + self + " applies " + runs + " for " + appliedIndex + " to " + ready.commitIndex());
         }
-        handedOut = ready.commitIndex();
+        appliedIndex = ready.commitIndex();
     }
 
     private void sync(int writes) {
@@ -187,7 +187,7 @@ final class Server {
         for (int i = 0; i < writes; i++) {
             Ready ready = waiting.remove();
             batch.add(ready);
-            ready.hardState().ifPresent(this::remember);
+            ready.hardState().ifPresent(this::persist);
             ready.entries().forEach(durable::write);
         }
         if (durable.hardState().currentTerm() == promise.term && !logs.isPrefix(promise.log, logs.of(durable))) {
@@ -219,7 +219,7 @@ final class Server {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private void remember(HardState next) {
+    private void persist(HardState next) {
         HardState before = durable.hardState();
         boolean changesVote = next.currentTerm() == before.currentTerm()
                 && before.votedFor().isPresent()
@@ -246,7 +246,7 @@ final class Server {
             kept = kept && accepted.matchIndex() <= durable.lastIndex();
             promise(accepted);
         }
-        if (!kept && scope.listens()) {
+        if (!kept && scope.checksAcknowledgements()) {
             throw new Violation("D3: " + self + " sends " + message + " but its disk has " + onDisk + " "
                     + logs.text(logs.of(durable)));
         }
@@ -286,9 +286,9 @@ final class Server {
     }
 
     /** Whether the minimum election timeout can pass before the server's own timer fires. */
-    boolean canBeSilent() {
+    boolean canLoseLeaderContact() {
         boolean early = core.nextDeadlineNanos() - now > scope.settings().electionTimeoutNanos();
-        return scope.isCareful() && (early || core.role() == RaftRole.LEADER);
+        return scope.usesPreVote() && (early || core.role() == RaftRole.LEADER);
     }
 
     /** Returns the messages sent since the last call. */
@@ -299,13 +299,13 @@ final class Server {
     }
 
     /** Describes all state that determines the server's future behaviour and the checks on it. */
-    String inWords(Renaming renaming) {
+    String canonicalText(Renaming renaming) {
         Ready oldest = waiting.peek();
         CanonicalText.Frame frame = new CanonicalText.Frame(
                 now,
                 oldest == null ? lastNumber + 1 : oldest.number(),
                 scope.settings().electionTimeoutNanos(),
-                !scope.isCareful());
+                !scope.usesPreVote());
         StringBuilder text = new StringBuilder(CanonicalText.of(core, renaming, frame));
         text.append(CanonicalText.of(durable.hardState(), renaming)).append(logs.text(logs.of(durable)));
         text.append(CanonicalText.of(written.hardState(), renaming)).append(logs.text(logs.of(written)));
@@ -314,7 +314,7 @@ final class Server {
                     .append(CanonicalText.of(ready.entries(), renaming));
             text.append(CanonicalText.of(ready.messagesAfterSync(), renaming));
         }
-        text.append(inputsSinceWork).append(' ').append(handedOut);
+        text.append(inputsSinceWork).append(' ').append(appliedIndex);
         boolean binds = promise.term == durable.hardState().currentTerm();
         return text.append(binds ? logs.text(promise.log) : "").toString();
     }

@@ -160,8 +160,8 @@ final class ServerGraph {
             for (int event : eventsOf(merge.known)) {
                 String expected = effectOn(merge.known, event);
                 if (!effectOn(merge, event).equals(expected)) {
-                    throw new Violation("n" + number + " " + Event.inWords(event, messages)
-                            + ": the effect depends on how it came to " + inWords(merge.known));
+                    throw new Violation("n" + number + " " + Event.canonicalText(event, messages)
+                            + ": the effect depends on how it came to " + canonicalText(merge.known));
                 }
                 compared++;
             }
@@ -176,7 +176,7 @@ final class ServerGraph {
         server.takeSent();
         try {
             int[] sent = happens(server, event);
-            return Arrays.toString(sent) + numbers.get(server.inWords(ownNames));
+            return Arrays.toString(sent) + numbers.get(server.canonicalText(ownNames));
         } catch (Violation violation) {
             return violation.toString();
         }
@@ -212,13 +212,13 @@ final class ServerGraph {
     }
 
     private int numberOf(Server server, int parent, int event) {
-        String text = server.inWords(ownNames);
+        String text = server.canonicalText(ownNames);
         Integer known = numbers.putIfAbsent(text, states.size());
         if (known != null) {
             merges.add(new Merge(parent, event, known));
             return known;
         }
-        marks.add(renaming -> "server " + server.inWords(renaming));
+        marks.add(renaming -> "server " + server.canonicalText(renaming));
         View view = new View(
                 server.core().role(),
                 server.core().currentTerm(),
@@ -242,7 +242,7 @@ final class ServerGraph {
         if (leads || server.core().currentTerm() < scope.terms()) {
             events.add(Event.TIMEOUT);
         }
-        if (server.canBeSilent()) {
+        if (server.canLoseLeaderContact()) {
             events.add(Event.SILENCE);
         }
         for (int command = 1; leads && command <= scope.bound(Scope.Budget.PROPOSALS); command++) {
@@ -253,7 +253,7 @@ final class ServerGraph {
     }
 
     /** Summarizes a state. */
-    String inWords(int state) {
+    String canonicalText(int state) {
         Server server = serverIn(state);
         View view = view(state);
         HardState onDisk = server.durable().hardState();

@@ -200,11 +200,12 @@ final class Steps {
 
     /** Describes the last step that was taken or attempted. */
     String lastInWords() {
-        return "n" + (server + 1) + " " + Event.inWords(event, messages) + (repeated ? ", which stays on its way" : "");
+        return "n" + (server + 1) + " " + Event.canonicalText(event, messages)
+                + (repeated ? ", which stays on its way" : "");
     }
 
     /** Describes the server that took the last step, in the given state. */
     String lastServerInWords(int[] state) {
-        return graphs[server].inWords(state[server]);
+        return graphs[server].canonicalText(state[server]);
     }
 }

@@ -214,7 +214,7 @@ class RepairTest {
             leader.takeSent();
         }
 
-        private void isTold(LogPosition hint) {
+        private void receivesLossReport(LogPosition hint) {
             leader.receives(new AppendEntriesRejected(term, TWO, ONE, hint.index() + 1, hint, true));
         }
 
@@ -228,7 +228,7 @@ class RepairTest {
         @Test
         @DisplayName("resends the lost entries, although they were acknowledged and there are no new ones")
         void sendsAgain() {
-            isTold(at(1, 1));
+            receivesLossReport(at(1, 1));
 
             assertThat(sentTo(TWO)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
         }
@@ -236,10 +236,10 @@ class RepairTest {
         @Test
         @DisplayName("does not restart replication at each report of the loss")
         void sendsOnce() {
-            isTold(at(1, 1));
+            receivesLossReport(at(1, 1));
             sentTo(TWO);
 
-            isTold(at(1, 1));
+            receivesLossReport(at(1, 1));
 
             assertThat(sentTo(TWO)).isEmpty();
         }
@@ -249,7 +249,7 @@ class RepairTest {
         void doesNotCount() {
             Setup.propose(leader, "x");
             leader.receives(new AppendEntriesAccepted(term, TWO, ONE, last + 1));
-            isTold(at(1, 1));
+            receivesLossReport(at(1, 1));
 
             leader.persists();
 

@@ -134,7 +134,7 @@ class Section4_1_MembershipTest {
     }
 
     @Test
-    @DisplayName("affects only learners and addresses if the set of voters stays the same")
+    @DisplayName("needs no joint phase if it changes only learners and addresses")
     void learnersComeAtOnce() {
         TestServer leader = leader();
 

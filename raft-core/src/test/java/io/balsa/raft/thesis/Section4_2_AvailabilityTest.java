@@ -389,8 +389,8 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("that adds a silenced server again lets it campaign again")
-    void campaignsAgainOnceAddedBack() {
+    @DisplayName("lets a silenced server campaign again once a leader contacts it")
+    void campaignsAgainOnceContacted() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.waitsForDeadline();
         removed.receives(new PreVoteReply(1, ONE, THREE, 1, false, 7));

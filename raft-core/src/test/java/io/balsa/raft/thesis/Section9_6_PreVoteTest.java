@@ -105,7 +105,7 @@ class Section9_6_PreVoteTest {
     }
 
     @ParameterizedTest(name = "term {0}, last {1}/{2}: {3}")
-    @DisplayName("a server would vote for a log that is as up-to-date as its own, in a term that is not over")
+    @DisplayName("a server grants a pre-vote if the candidate's log is up-to-date and its term is not stale")
     @CsvSource({"3, 2, 2, true", "4, 2, 2, true", "2, 2, 2, false", "3, 1, 2, false", "9, 9, 1, false"})
     void wouldVote(long term, long index, long lastTerm, boolean granted) {
         TestServer voter = Setup.cluster(3).log(1, 2).currentTerm(3).server(2);
@@ -220,7 +220,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a stale leader does not delay a candidate")
+    @DisplayName("a candidate has no live leader, so it votes for a rival in a later term")
     void aCandidateListensToCandidates() {
         TestServer candidate = Setup.cluster(3).candidate(2);
 

@@ -212,7 +212,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a voter that lost an election drops its priority delay until it hears from a leader")
+    @DisplayName("a voter drops its priority delay after its first timeout, until it hears from a leader")
     void waitsOnceForThoseWithHigherPriority() {
         TestServer voter = Setup.of(PRIORITIES).server(5);
 

@@ -27,10 +27,10 @@ public final class Draws implements RandomGenerator {
     }
 
     /** Like {@link #stream}, but identified by numbers. */
-    public static Draws of(long seed, long kind, long what, long number) {
+    public static Draws of(long seed, long kind, long subject, long number) {
         long mixed = mix(seed + GOLDEN_GAMMA);
         mixed = mix(mixed ^ kind) + GOLDEN_GAMMA;
-        mixed = mix(mixed ^ what) + GOLDEN_GAMMA;
+        mixed = mix(mixed ^ subject) + GOLDEN_GAMMA;
         return new Draws(mix(mixed ^ number) + GOLDEN_GAMMA);
     }
 

@@ -79,7 +79,7 @@ class SimulationSnapshotsTest {
     }
 
     /** Adds a restored snapshot to its state instead of replacing it. */
-    private static final class Unclean extends Counting {
+    private static final class Accumulating extends Counting {
 
         @Override
         public void restore(InputStream in) throws IOException {
@@ -103,7 +103,7 @@ class SimulationSnapshotsTest {
         return (withState ? simulation.state(Counting::state) : simulation).run();
     }
 
-    private static void finds(SimulationReport report) {
+    private static void assertSnapshotFailure(SimulationReport report) {
         assertThat(report.failures())
                 .isNotEmpty()
                 .allMatch(failure -> failure.kind() == Kind.SNAPSHOT, "is about snapshots");
@@ -120,23 +120,23 @@ class SimulationSnapshotsTest {
     void incompleteSnapshot() {
         SimulationReport report = run(Forgetful::new, true);
 
-        finds(report);
+        assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("restored from a snapshot", "does not hold all");
     }
 
     @Test
     @DisplayName("detects a wrong restore from results alone, without state comparison")
-    void unclean() {
-        SimulationReport report = run(Unclean::new, false);
+    void restoreAddsToTheState() {
+        SimulationReport report = run(Accumulating::new, false);
 
-        finds(report);
+        assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("restored from a snapshot");
     }
 
     @Test
     @DisplayName("detects that they hold the state at the write instead of the capture")
     void late() {
-        finds(run(Late::new, true));
+        assertSnapshotFailure(run(Late::new, true));
     }
 
     @Test
@@ -144,7 +144,7 @@ class SimulationSnapshotsTest {
     void unreadable() {
         SimulationReport report = run(Unreadable::new, false);
 
-        finds(report);
+        assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("java.io.IOException: what is this?", "restore");
         assertThat(report.failures().get(0).cause()).containsInstanceOf(IOException.class);
     }

@@ -73,54 +73,54 @@ final class SessionClient {
     boolean take(Call call) {
         Draws chance = call.chance();
         opening.ifPresent(line -> line.abandonSlowRequests(call));
-        held.ifPresent(open -> open.line.moveTo(call));
-        held.ifPresent(open -> open.line.abandonSlowRequests(call));
+        held.ifPresent(current -> current.line.moveTo(call));
+        held.ifPresent(current -> current.line.abandonSlowRequests(call));
         if (held.isEmpty()) {
             return opening.isEmpty() && open(call);
         }
-        Held open = held.get();
+        Held current = held.get();
         if (chance.chance(0.1)) {
-            repeat(open, call);
+            repeat(current, call);
         }
         if (chance.chance(0.03)) {
-            reuseNumber(open, call);
+            reuseNumber(current, call);
         }
         if (chance.chance(0.03)) {
-            die(open, call);
+            die(current, call);
             return false;
         }
-        return maintainSession(open, call);
+        return maintainSession(current, call);
     }
 
     /** Abandons all pending requests. */
     void abandonPending() {
         opening.ifPresent(ClientChannel::abandonPending);
-        held.ifPresent(open -> open.line.abandonPending());
+        held.ifPresent(current -> current.line.abandonPending());
         left.forEach(ClientChannel::abandonPending);
     }
 
-    private void leave(Held open) {
+    private void leave(Held current) {
         held = Optional.empty();
-        left.add(open.line);
+        left.add(current.line);
     }
 
-    private boolean maintainSession(Held open, Call call) {
+    private boolean maintainSession(Held current, Call call) {
         Draws chance = call.chance();
-        if (!open.open.isEmpty() && chance.chance(0.7)) {
-            List<Long> numbers = List.copyOf(open.open.keySet());
+        if (!current.open.isEmpty() && chance.chance(0.7)) {
+            List<Long> numbers = List.copyOf(current.open.keySet());
             long sequence = numbers.get(chance.nextInt(numbers.size()));
-            PendingCommand asked = open.asked(sequence);
+            PendingCommand asked = current.asked(sequence);
             ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(asked.command()));
-            await(open, sequence, open.session.resolve(sequence), call);
+            await(current, sequence, current.session.resolve(sequence), call);
             return true;
         }
         if (chance.chance(0.03)) {
-            settle(open, open.session.keepAlive(), call);
+            settle(current, current.session.keepAlive(), call);
             return true;
         }
         if (chance.chance(0.01)) {
-            leave(open);
-            settle(open, open.session.end(), call);
+            leave(current);
+            settle(current, current.session.end(), call);
             return true;
         }
         return false;
@@ -158,88 +158,89 @@ final class SessionClient {
 
     /** Proposes a command in the session. */
     void propose(PendingCommand asked, Call call) {
-        Held open = held.orElseThrow();
+        Held current = held.orElseThrow();
         watch.onProposed(asked.command());
         boolean waits = !call.chance().chance(0.1);
-        long sequence = open.session.nextSequence();
-        open.open.put(sequence, asked);
-        await(open, sequence, open.session.propose(asked.command().clone()), waits ? call : call.without());
+        long sequence = current.session.nextSequence();
+        current.open.put(sequence, asked);
+        await(current, sequence, current.session.propose(asked.command().clone()), waits ? call : call.without());
         if (!waits) {
             call.done().run();
         }
     }
 
-    private void await(Held open, long sequence, CompletableFuture<Applied> answer, Call call) {
+    private void await(Held current, long sequence, CompletableFuture<Applied> answer, Call call) {
         var unused = answer.whenComplete((Applied done, @Nullable Throwable failure) -> ledger.check(() -> {
-            if (!open.line.isGone() && open.open.containsKey(sequence)) {
-                conclude(open, sequence, done, failure);
+            if (!current.line.isGone() && current.open.containsKey(sequence)) {
+                conclude(current, sequence, done, failure);
             }
             call.done().run();
         }));
     }
 
-    private void conclude(Held open, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
-        PendingCommand asked = open.asked(sequence);
+    private void conclude(Held current, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
+        PendingCommand asked = current.asked(sequence);
         if (failure instanceof UnresolvedCommandException) {
             listener.onOpen(asked, failure);
             return;
         }
-        open.open.remove(sequence);
+        current.open.remove(sequence);
         if (done != null) {
             listener.onDone(asked, done);
         } else if (failure != null) {
-            dropIfExpired(open, failure);
+            dropIfExpired(current, failure);
             listener.onFailed(asked, failure);
         }
     }
 
     /** Drops an expired session. Its unknown outcomes stay unknown. */
-    private void dropIfExpired(Held open, Throwable failure) {
-        if (failure instanceof SessionExpiredException && held.equals(Optional.of(open))) {
-            ledger.log(() -> "session " + open.session.id() + " has expired");
-            leave(open);
+    private void dropIfExpired(Held current, Throwable failure) {
+        if (failure instanceof SessionExpiredException && held.equals(Optional.of(current))) {
+            ledger.log(() -> "session " + current.session.id() + " has expired");
+            leave(current);
         }
     }
 
-    private void settle(Held open, CompletableFuture<Void> answer, Call call) {
+    private void settle(Held current, CompletableFuture<Void> answer, Call call) {
         var unused = answer.whenComplete((Void done, @Nullable Throwable failure) -> ledger.check(() -> {
             if (failure != null) {
                 requireAnswer(failure);
-                dropIfExpired(open, failure);
+                dropIfExpired(current, failure);
             }
             call.done().run();
         }));
     }
 
     /** Ends the process, and resumes the session in a new one from the saved state. */
-    private void die(Held open, Call call) {
-        SortedMap<Long, byte[]> unresolved = open.session.unresolved();
-        if (!unresolved.keySet().equals(open.open.keySet())) {
+    private void die(Held current, Call call) {
+        SortedMap<Long, byte[]> unresolved = current.session.unresolved();
+        if (!unresolved.keySet().equals(current.open.keySet())) {
             throw new Violation(
                     "R4",
-                    "session " + open.session.id() + " reports " + unresolved.keySet()
-                            + " as unresolved, but the client is waiting for " + open.open.keySet());
+                    "session " + current.session.id() + " reports " + unresolved.keySet()
+                            + " as unresolved, but the client is waiting for " + current.open.keySet());
         }
-        open.line.end();
+        current.line.end();
         ClientChannel line = new ClientChannel(ledger, call);
         RaftSession again = RaftSession.resume(
-                line, open.session.id(), open.session.nextSequence(), unresolved, SessionRetry.never());
-        held = Optional.of(new Held(again, line, new TreeMap<>(open.open)));
+                line, current.session.id(), current.session.nextSequence(), unresolved, SessionRetry.never());
+        held = Optional.of(new Held(again, line, new TreeMap<>(current.open)));
     }
 
     /** Sends a completed request again. */
-    private void repeat(Held open, Call call) {
-        open.line
+    private void repeat(Held current, Call call) {
+        current.line
                 .anyAnswered(call.chance())
                 .ifPresent(earlier ->
                         ask(call, earlier.request(), again -> SessionWatch.requireRepetition(earlier.answer(), again)));
     }
 
     /** Sends a different command with a used sequence number. */
-    private void reuseNumber(Held open, Call call) {
-        open.line.anyAnswered(call.chance()).ifPresent(earlier -> {
+    private void reuseNumber(Held current, Call call) {
+        current.line.anyAnswered(call.chance()).ifPresent(earlier -> {
             long sequence = earlier.sequence();
-            byte[] request = new SessionRequest.Command(open.session.id(), sequence, 0, SessionWatch.forbiddenCommand())
+            byte[] request = new SessionRequest.Command(
+                            current.session.id(), sequence, 0, SessionWatch.forbiddenCommand())
                     .encode();
             ask(call, request, SessionWatch::requireRefusal);
         });

@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Presents a state machine's stream snapshots as file sets on its server's disk, for one incarnation. The stream is cut from its end,
- * where the padding is, so most files are equal across snapshots and servers, while some reuse a name for other content.
+ * Presents a state machine's stream snapshots as file sets on its server's disk, for one incarnation. The stream is
+ * split into fixed-size files, counted from its end. It ends in constant padding, so most files are identical across
+ * snapshots and servers, while some reuse a name for different content.
  */
 public final class SimulatedCheckpoints {
 
@@ -53,7 +54,10 @@ public final class SimulatedCheckpoints {
         this.coverage = coverage;
     }
 
-    /** Whether the store holds part of a file set although an older release would open it, and delete the set as corrupt. */
+    /**
+     * Whether the store holds files of a file set but still declares storage format 1. An older release would open such
+     * a store, and delete the set as corrupt.
+     */
     public static boolean hasFilesInOldFormat(Disk store) {
         try {
             if (store.list().stream().noneMatch(name -> name.startsWith("file-"))) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class CrashBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("synced-entries-survive", (correct, memo) -> new Wrapped(correct) {
+            inMemory("synced-entries-survive", (correct, bugState) -> new Wrapped(correct) {
                 private int syncs;
 
                 @Override
@@ -36,7 +36,7 @@ final class CrashBugs {
                     }
                 }
             }),
-            inMemory("synced-term-and-vote-survive", (correct, memo) -> new Wrapped(correct) {
+            inMemory("synced-term-and-vote-survive", (correct, bugState) -> new Wrapped(correct) {
                 private @Nullable HardState held;
 
                 @Override
@@ -52,7 +52,7 @@ final class CrashBugs {
                     }
                 }
             }),
-            inMemory("term-and-vote-change-together", (correct, memo) -> new Wrapped(correct) {
+            inMemory("term-and-vote-change-together", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void writeHardState(HardState hardState) {
                     super.writeHardState(new HardState(hardState.currentTerm(), Optional.empty()));
@@ -60,7 +60,7 @@ final class CrashBugs {
                     super.writeHardState(hardState);
                 }
             }),
-            inMemory("term-is-not-behind-its-entries", (correct, memo) -> new Wrapped(correct) {
+            inMemory("term-is-not-behind-its-entries", (correct, bugState) -> new Wrapped(correct) {
                 private @Nullable HardState held;
 
                 @Override
@@ -82,7 +82,7 @@ final class CrashBugs {
                     super.sync();
                 }
             }),
-            inMemory("unsynced-runs-are-whole-or-not-there", (correct, memo) -> new Wrapped(correct) {
+            inMemory("unsynced-runs-are-whole-or-not-there", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     super.append(run.slice(run.firstIndex(), run.firstIndex()));
@@ -90,11 +90,11 @@ final class CrashBugs {
                     super.append(run);
                 }
             }),
-            inMemory("synced-drops-are-final", (correct, memo) -> new Wrapped(correct) {
+            inMemory("synced-drops-are-final", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    if (memo.crashed && LogBugs.appendDropped(this, memo, state)) {
+                    if (bugState.crashed && LogBugs.appendDropped(this, bugState, state)) {
                         super.close();
                         return super.open(identity, initialMembership);
                     }
@@ -103,22 +103,22 @@ final class CrashBugs {
 
                 @Override
                 public void append(EntryRun run) {
-                    LogBugs.noteDropped(this, memo, run);
+                    LogBugs.noteDropped(this, bugState, run);
                     super.append(run);
                 }
             }),
             onDisk("what-was-told-is-durable", CrashBugs::unforcedOpening),
             onDisk("crashes-while-opening-do-no-harm", CrashBugs::rewriting),
-            inMemory("committed-snapshots-survive", (correct, memo) -> new Wrapped(correct) {
+            inMemory("committed-snapshots-survive", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    return memo.crashed ? AlteredState.snapshot(state, Optional.empty()) : state;
+                    return bugState.crashed ? AlteredState.snapshot(state, Optional.empty()) : state;
                 }
             }),
             inMemory(
                     "snapshots-are-whole-or-not-there",
-                    (correct, memo) -> SnapshotBugs.withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> SnapshotBugs.withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
                         private final ByteArrayOutputStream written = new ByteArrayOutputStream();
                         private SnapshotSink next = sink;
 
@@ -140,13 +140,13 @@ final class CrashBugs {
                     })),
             inMemory(
                     "transfers-survive-crashes",
-                    (correct, memo) -> SnapshotBugs.withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> SnapshotBugs.withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
                         @Override
                         public long position() {
-                            return memo.crashed && super.position() > 0 ? super.position() + 1 : super.position();
+                            return bugState.crashed && super.position() > 0 ? super.position() + 1 : super.position();
                         }
                     })),
-            inMemory("installing-is-all-or-nothing", (correct, memo) -> new Wrapped(correct) {
+            inMemory("installing-is-all-or-nothing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
                     super.append(Values.run(2, 2, "to make room"));
@@ -154,7 +154,7 @@ final class CrashBugs {
                     return super.receiveSnapshot(announced);
                 }
             }),
-            inMemory("synced-installing-survives", (correct, memo) -> new Wrapped(correct) {
+            inMemory("synced-installing-survives", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     if (!openSnapshot(snapshot.last()).isPresent()) {
@@ -162,16 +162,16 @@ final class CrashBugs {
                     }
                 }
             }),
-            inMemory("compaction-survives-crashes", (correct, memo) -> new Wrapped(correct) {
+            inMemory("compaction-survives-crashes", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void compact(long index) {
                     super.compact(index);
-                    memo.compacted = index;
+                    bugState.compacted = index;
                 }
 
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
-                    if (memo.crashed && memo.compacted > 0 && from <= memo.compacted + 1) {
+                    if (bugState.crashed && bugState.compacted > 0 && from <= bugState.compacted + 1) {
                         throw new StorageException("entry " + from + " is gone");
                     }
                     return super.read(from, to, maxBytes);

@@ -16,7 +16,7 @@ import java.util.Optional;
 final class DiskSpaceBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("looking-for-room-changes-nothing", (correct, memo) -> new Wrapped(correct) {
+            inMemory("looking-for-room-changes-nothing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public boolean hasRoom() {
                     super.writeHardState(HardState.INITIAL);
@@ -24,18 +24,18 @@ final class DiskSpaceBugs {
                     return super.hasRoom();
                 }
             }),
-            inMemory("scrubbing-finds-nothing-in-a-sound-store", (correct, memo) -> new Wrapped(correct) {
+            inMemory("scrubbing-finds-nothing-in-a-sound-store", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void compact(long index) {
                     super.compact(index);
-                    memo.compacted = index;
+                    bugState.compacted = index;
                 }
 
                 @Override
                 public Scrub scrub() {
-                    return memo.compacted == 0
+                    return bugState.compacted == 0
                             ? super.scrub()
-                            : new Scrub(0, Optional.of(new Scrub.Damage("entry 1 is missing", memo.compacted)));
+                            : new Scrub(0, Optional.of(new Scrub.Damage("entry 1 is missing", bugState.compacted)));
                 }
             }),
             onDisk("full-disks-change-nothing", disk -> new Wrapped(fileStorage(disk)) {

@@ -17,14 +17,14 @@ import java.util.List;
 final class InstallBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("installing-keeps-what-follows", (correct, memo) -> new Emptied(correct) {
+            inMemory("installing-keeps-what-follows", (correct, bugState) -> new Emptied(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     super.installSnapshot(snapshot);
                     isEmpty = true;
                 }
             }),
-            inMemory("installing-replaces-a-shorter-log", (correct, memo) -> new Wrapped(correct) {
+            inMemory("installing-replaces-a-shorter-log", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     if (!runsFrom(snapshot.index()).isEmpty()) {
@@ -32,18 +32,18 @@ final class InstallBugs {
                     }
                 }
             }),
-            inMemory("installing-replaces-another-log", (correct, memo) -> new Wrapped(correct) {
+            inMemory("installing-replaces-another-log", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
-                    List<EntryRun> behind = runsFrom(snapshot.index() + 1);
+                    List<EntryRun> laterRuns = runsFrom(snapshot.index() + 1);
                     super.installSnapshot(snapshot);
                     if (runsFrom(snapshot.index() + 1).isEmpty()) {
-                        behind.forEach(old -> super.append(LogBugs.recoded(
+                        laterRuns.forEach(old -> super.append(LogBugs.recoded(
                                 old, Math.max(old.term(), snapshot.last().term()), old.kind())));
                     }
                 }
             }),
-            inMemory("nothing-is-read-below-the-base", (correct, memo) -> new Wrapped(correct) {
+            inMemory("nothing-is-read-below-the-base", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     try {
@@ -53,7 +53,7 @@ final class InstallBugs {
                     }
                 }
             }),
-            inMemory("nothing-is-written-below-the-base", (correct, memo) -> new Wrapped(correct) {
+            inMemory("nothing-is-written-below-the-base", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     try {
@@ -66,15 +66,15 @@ final class InstallBugs {
                     }
                 }
             }),
-            inMemory("older-snapshots-change-nothing", (correct, memo) -> new Emptied(correct) {
+            inMemory("older-snapshots-change-nothing", (correct, bugState) -> new Emptied(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     super.installSnapshot(snapshot);
-                    isEmpty = snapshot.index() < memo.installed;
-                    memo.installed = snapshot.index();
+                    isEmpty = snapshot.index() < bugState.installed;
+                    bugState.installed = snapshot.index();
                 }
             }),
-            inMemory("missing-snapshots-are-not-installed", (correct, memo) -> new Wrapped(correct) {
+            inMemory("missing-snapshots-are-not-installed", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     if (openSnapshot(snapshot.last()).isPresent()) {
@@ -82,48 +82,48 @@ final class InstallBugs {
                     }
                 }
             }),
-            inMemory("opening-finishes-installing", (correct, memo) -> new Wrapped(correct) {
+            inMemory("opening-finishes-installing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    boolean isInstalled = state.base().index() <= memo.installed;
+                    boolean isInstalled = state.base().index() <= bugState.installed;
                     return isInstalled ? state : AlteredState.base(state, LogPosition.ZERO);
                 }
 
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     super.installSnapshot(snapshot);
-                    memo.installed = snapshot.index();
+                    bugState.installed = snapshot.index();
                 }
             }),
-            inMemory("opening-takes-the-later-term", (correct, memo) -> new Wrapped(correct) {
+            inMemory("opening-takes-the-later-term", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    return AlteredState.hardState(super.open(identity, initialMembership), memo.hardState);
+                    return AlteredState.hardState(super.open(identity, initialMembership), bugState.hardState);
                 }
 
                 @Override
                 public void writeHardState(HardState hardState) {
                     super.writeHardState(hardState);
-                    memo.hardState = hardState;
+                    bugState.hardState = hardState;
                 }
             }),
-            inMemory("compaction-keeps-what-follows", (correct, memo) -> new Wrapped(correct) {
+            inMemory("compaction-keeps-what-follows", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void compact(long index) {
                     super.compact(index);
-                    memo.compacted = index;
+                    bugState.compacted = index;
                 }
 
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
-                    if (memo.compacted > 0 && from == memo.compacted + 1) {
+                    if (bugState.compacted > 0 && from == bugState.compacted + 1) {
                         throw new StorageException("entry " + from + " is gone");
                     }
                     return super.read(from, to, maxBytes);
                 }
             }),
-            inMemory("compaction-tells-the-base", (correct, memo) -> new Wrapped(correct) {
+            inMemory("compaction-tells-the-base", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -133,36 +133,36 @@ final class InstallBugs {
                             : AlteredState.base(state, new LogPosition(base.index(), base.term() + 1));
                 }
             }),
-            inMemory("compaction-needs-a-snapshot", (correct, memo) -> new Wrapped(correct) {
+            inMemory("compaction-needs-a-snapshot", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void compact(long index) {
                     try {
                         super.compact(index);
                     } catch (IllegalArgumentException e) {
-                        memo.compacted = 0;
+                        bugState.compacted = 0;
                     }
                 }
             }),
-            inMemory("compaction-may-be-repeated", (correct, memo) -> new Wrapped(correct) {
+            inMemory("compaction-may-be-repeated", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void compact(long index) {
-                    if (index <= memo.compacted) {
+                    if (index <= bugState.compacted) {
                         throw new IllegalArgumentException("there are no entries up to " + index);
                     }
                     super.compact(index);
-                    memo.compacted = index;
+                    bugState.compacted = index;
                 }
             }),
-            inMemory("log-goes-on-after-compaction", (correct, memo) -> new Wrapped(correct) {
+            inMemory("log-goes-on-after-compaction", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void compact(long index) {
                     super.compact(index);
-                    memo.compacted = index;
+                    bugState.compacted = index;
                 }
 
                 @Override
                 public void append(EntryRun run) {
-                    if (memo.compacted > 0 && run.firstIndex() == memo.compacted + 1) {
+                    if (bugState.compacted > 0 && run.firstIndex() == bugState.compacted + 1) {
                         throw new IllegalArgumentException("there is no entry before " + run);
                     }
                     super.append(run);

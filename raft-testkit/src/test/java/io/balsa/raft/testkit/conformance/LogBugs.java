@@ -20,14 +20,14 @@ final class LogBugs {
     private static final int LONGEST = 1 << 20;
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("entries-are-kept", (correct, memo) -> new Wrapped(correct) {
+            inMemory("entries-are-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     EntryKind kind = run.kind() == EntryKind.NO_OP ? EntryKind.COMMAND : run.kind();
                     super.append(recoded(run, run.term(), kind));
                 }
             }),
-            inMemory("any-size-is-kept", (correct, memo) -> new Wrapped(correct) {
+            inMemory("any-size-is-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     if (run.sizeBytes() <= LONGEST) {
@@ -38,7 +38,7 @@ final class LogBugs {
                     super.append(EntryRun.of(run.firstIndex(), run.term(), run.kind(), List.of(cut)));
                 }
             }),
-            inMemory("last-position-is-told", (correct, memo) -> new Wrapped(correct) {
+            inMemory("last-position-is-told", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -48,7 +48,7 @@ final class LogBugs {
                     return AlteredState.last(state, new LogPosition(state.last().index(), firstTerm));
                 }
             }),
-            inMemory("term-starts-are-told", (correct, memo) -> new Wrapped(correct) {
+            inMemory("term-starts-are-told", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -56,7 +56,7 @@ final class LogBugs {
                     return AlteredState.termStarts(state, state.termStarts().subList(0, Math.max(0, terms - 1)));
                 }
             }),
-            inMemory("memberships-are-told", (correct, memo) -> new Wrapped(correct) {
+            inMemory("memberships-are-told", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -64,7 +64,7 @@ final class LogBugs {
                     return AlteredState.memberships(state, state.memberships().subList(Math.max(0, count - 1), count));
                 }
             }),
-            inMemory("nothing-is-promised-that-is-not-there", (correct, memo) -> new Wrapped(correct) {
+            inMemory("nothing-is-promised-that-is-not-there", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -74,7 +74,7 @@ final class LogBugs {
                                     state.last().index() + 1, state.last().term()));
                 }
             }),
-            inMemory("gaps-are-refused", (correct, memo) -> new Wrapped(correct) {
+            inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     try {
@@ -87,15 +87,17 @@ final class LogBugs {
                     }
                 }
             }),
-            inMemory("restarts-change-nothing", (correct, memo) -> new Wrapped(correct) {
+            inMemory("restarts-change-nothing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    memo.opened++;
-                    return memo.opened < 30 ? state : AlteredState.hardState(state, Values.notVoted(memo.opened));
+                    bugState.opened++;
+                    return bugState.opened < 30
+                            ? state
+                            : AlteredState.hardState(state, Values.notVoted(bugState.opened));
                 }
             }),
-            inMemory("appending-drops-what-follows", (correct, memo) -> new Wrapped(correct) {
+            inMemory("appending-drops-what-follows", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     List<EntryRun> behind = runsFrom(run.lastIndex() + 1);
@@ -103,7 +105,7 @@ final class LogBugs {
                     behind.forEach(old -> super.append(recoded(old, run.term(), old.kind())));
                 }
             }),
-            inMemory("whole-log-can-be-dropped", (correct, memo) -> new Wrapped(correct) {
+            inMemory("whole-log-can-be-dropped", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     if (run.firstIndex() > 1 || runsFrom(1).isEmpty()) {
@@ -111,11 +113,11 @@ final class LogBugs {
                     }
                 }
             }),
-            inMemory("dropped-entries-stay-away", (correct, memo) -> new Wrapped(correct) {
+            inMemory("dropped-entries-stay-away", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    return appendDropped(this, memo, state) ? reopened(identity, initialMembership) : state;
+                    return appendDropped(this, bugState, state) ? reopened(identity, initialMembership) : state;
                 }
 
                 private StoredState reopened(NodeIdentity identity, Membership initialMembership) {
@@ -125,22 +127,22 @@ final class LogBugs {
 
                 @Override
                 public void append(EntryRun run) {
-                    noteDropped(this, memo, run);
+                    noteDropped(this, bugState, run);
                     super.append(run);
                 }
             }),
-            inMemory("dropped-terms-are-not-told", (correct, memo) -> new Wrapped(correct) {
+            inMemory("dropped-terms-are-not-told", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
                     List<LogPosition> starts = new ArrayList<>(state.termStarts());
-                    memo.dropped.forEach(run -> starts.add(new LogPosition(run.firstIndex(), run.term())));
+                    bugState.dropped.forEach(run -> starts.add(new LogPosition(run.firstIndex(), run.term())));
                     return AlteredState.termStarts(state, starts);
                 }
 
                 @Override
                 public void append(EntryRun run) {
-                    noteDropped(this, memo, run);
+                    noteDropped(this, bugState, run);
                     super.append(run);
                 }
             }),
@@ -150,19 +152,19 @@ final class LogBugs {
     private LogBugs() {}
 
     /** Reports every membership that was ever appended. */
-    private static Wrapped allMemberships(Storage correct, StorageBug.Memo memo) {
+    private static Wrapped allMemberships(Storage correct, StorageBug.BugState bugState) {
         return new Wrapped(correct) {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {
                 StoredState state = super.open(identity, initialMembership);
-                return AlteredState.memberships(state, memo.memberships);
+                return AlteredState.memberships(state, bugState.memberships);
             }
 
             @Override
             public void append(EntryRun run) {
                 super.append(run);
                 if (run.kind() == EntryKind.MEMBERSHIP) {
-                    memo.memberships.addAll(run.entries());
+                    bugState.memberships.addAll(run.entries());
                 }
             }
         };
@@ -174,20 +176,20 @@ final class LogBugs {
     }
 
     /** Records the entries that this run truncates without replacing. */
-    static void noteDropped(Wrapped storage, StorageBug.Memo memo, EntryRun run) {
-        memo.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
+    static void noteDropped(Wrapped storage, StorageBug.BugState bugState, EntryRun run) {
+        bugState.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
     }
 
     /** Appends those entries to the log again, and syncs. */
-    static boolean appendDropped(Wrapped storage, StorageBug.Memo memo, StoredState state) {
+    static boolean appendDropped(Wrapped storage, StorageBug.BugState bugState, StoredState state) {
         boolean any = false;
-        for (EntryRun run : memo.dropped) {
+        for (EntryRun run : bugState.dropped) {
             if (run.firstIndex() > state.last().index()) {
                 storage.inner.append(recoded(run, state.last().term(), run.kind()));
                 any = true;
             }
         }
-        memo.dropped.clear();
+        bugState.dropped.clear();
         storage.inner.sync();
         return any;
     }

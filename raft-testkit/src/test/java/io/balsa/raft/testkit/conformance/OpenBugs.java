@@ -15,7 +15,7 @@ import java.util.Optional;
 final class OpenBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("new-store-is-empty", (correct, memo) -> new Wrapped(correct) {
+            inMemory("new-store-is-empty", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -23,45 +23,45 @@ final class OpenBugs {
                     return isNew ? AlteredState.hardState(state, Values.notVoted(1)) : state;
                 }
             }),
-            inMemory("store-id-is-kept", (correct, memo) -> new Wrapped(correct) {
+            inMemory("store-id-is-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     return AlteredState.identity(super.open(identity, initialMembership), identity);
                 }
             }),
-            inMemory("founding-membership-is-kept", (correct, memo) -> new Wrapped(correct) {
+            inMemory("founding-membership-is-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     return AlteredState.initialMembership(super.open(identity, initialMembership), initialMembership);
                 }
             }),
-            inMemory("strangers-are-refused", (correct, memo) -> new Wrapped(correct) {
+            inMemory("strangers-are-refused", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    memo.owner = memo.owner == null ? identity : memo.owner;
-                    return super.open(memo.owner, initialMembership);
+                    bugState.owner = bugState.owner == null ? identity : bugState.owner;
+                    return super.open(bugState.owner, initialMembership);
                 }
             }),
-            inMemory("refused-opening-changes-nothing", (correct, memo) -> new Wrapped(correct) {
+            inMemory("refused-opening-changes-nothing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    memo.owner = memo.owner == null ? identity : memo.owner;
-                    if (!identity.equals(memo.owner)) {
-                        super.open(memo.owner, initialMembership);
+                    bugState.owner = bugState.owner == null ? identity : bugState.owner;
+                    if (!identity.equals(bugState.owner)) {
+                        super.open(bugState.owner, initialMembership);
                         super.writeHardState(Values.notVoted(99));
                         super.close();
                     }
                     return super.open(identity, initialMembership);
                 }
             }),
-            inMemory("one-owner-at-a-time", (correct, memo) -> new Wrapped(correct) {
+            inMemory("one-owner-at-a-time", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     super.close();
                     return super.open(identity, initialMembership);
                 }
             }),
-            inMemory("close-gives-the-store-back", (correct, memo) -> new Wrapped(correct) {
+            inMemory("close-gives-the-store-back", (correct, bugState) -> new Wrapped(correct) {
                 private boolean isClosed;
 
                 @Override
@@ -73,31 +73,31 @@ final class OpenBugs {
                     super.close();
                 }
             }),
-            inMemory("closed-storage-does-nothing", (correct, memo) -> new Wrapped(correct) {
+            inMemory("closed-storage-does-nothing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void writeHardState(HardState hardState) {
                     try {
                         super.writeHardState(hardState);
                     } catch (IllegalStateException e) {
-                        memo.hardState = hardState;
+                        bugState.hardState = hardState;
                     }
                 }
             }),
-            inMemory("term-and-vote-are-kept", (correct, memo) -> new Wrapped(correct) {
+            inMemory("term-and-vote-are-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void writeHardState(HardState hardState) {
                     super.writeHardState(new HardState(hardState.currentTerm(), Optional.empty()));
                 }
             }),
-            inMemory("vote-ends-with-its-term", (correct, memo) -> new Wrapped(correct) {
+            inMemory("vote-ends-with-its-term", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void writeHardState(HardState hardState) {
-                    memo.hardState = new HardState(
-                            hardState.currentTerm(), hardState.votedFor().or(() -> memo.hardState.votedFor()));
-                    super.writeHardState(memo.hardState);
+                    bugState.hardState = new HardState(
+                            hardState.currentTerm(), hardState.votedFor().or(() -> bugState.hardState.votedFor()));
+                    super.writeHardState(bugState.hardState);
                 }
             }),
-            inMemory("entries-do-not-touch-the-vote", (correct, memo) -> new Wrapped(correct) {
+            inMemory("entries-do-not-touch-the-vote", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     super.append(run);

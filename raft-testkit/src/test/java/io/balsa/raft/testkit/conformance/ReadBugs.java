@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("reads-what-is-not-synced", (correct, memo) -> new Wrapped(correct) {
+            inMemory("reads-what-is-not-synced", (correct, bugState) -> new Wrapped(correct) {
                 private long synced;
 
                 @Override
@@ -33,13 +33,13 @@ final class ReadBugs {
                     return from > synced ? List.of() : super.read(from, Math.min(to, synced), maxBytes);
                 }
             }),
-            inMemory("reads-exactly-the-range", (correct, memo) -> new Wrapped(correct) {
+            inMemory("reads-exactly-the-range", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     return super.read(from, to == Long.MAX_VALUE ? to : to + 1, maxBytes);
                 }
             }),
-            inMemory("reads-what-there-is", (correct, memo) -> new Wrapped(correct) {
+            inMemory("reads-what-there-is", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     List<EntryRun> runs = super.read(from, to, maxBytes);
@@ -49,13 +49,13 @@ final class ReadBugs {
                     return runs;
                 }
             }),
-            inMemory("reads-stop-at-the-limit", (correct, memo) -> new Wrapped(correct) {
+            inMemory("reads-stop-at-the-limit", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     return super.read(from, to, Integer.MAX_VALUE);
                 }
             }),
-            inMemory("reads-at-least-one", (correct, memo) -> new Wrapped(correct) {
+            inMemory("reads-at-least-one", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     List<EntryRun> runs = super.read(from, to, maxBytes);
@@ -63,7 +63,7 @@ final class ReadBugs {
                     return fits ? runs : List.of();
                 }
             }),
-            inMemory("reads-never-mix", (correct, memo) -> new EntryByEntry(correct)));
+            inMemory("reads-never-mix", (correct, bugState) -> new EntryByEntry(correct)));
 
     private ReadBugs() {}
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("snapshots-are-kept", (correct, memo) -> new Wrapped(correct) {
+            inMemory("snapshots-are-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
                     return super.beginSnapshot(last, 0, StorageFixture.INITIAL_MEMBERSHIP);
@@ -32,7 +32,7 @@ final class SnapshotBugs {
             }),
             inMemory(
                     "file-sets-are-kept",
-                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
                         @Override
                         public void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress)
                                 throws IOException {
@@ -41,7 +41,7 @@ final class SnapshotBugs {
                     })),
             inMemory(
                     "snapshots-leave-the-log-alone",
-                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
                         @Override
                         public SnapshotInfo commit() {
                             SnapshotInfo taken = super.commit();
@@ -49,17 +49,20 @@ final class SnapshotBugs {
                             return taken;
                         }
                     })),
-            inMemory("newest-snapshot-is-told", (correct, memo) -> new Wrapped(correct) {
+            inMemory("newest-snapshot-is-told", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    memo.reported = memo.reported == null && state.snapshot().isPresent() ? state : memo.reported;
-                    return memo.reported == null ? state : AlteredState.snapshot(state, memo.reported.snapshot());
+                    bugState.reported =
+                            bugState.reported == null && state.snapshot().isPresent() ? state : bugState.reported;
+                    return bugState.reported == null
+                            ? state
+                            : AlteredState.snapshot(state, bugState.reported.snapshot());
                 }
             }),
             inMemory(
                     "snapshots-are-read-from-anywhere",
-                    (correct, memo) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
+                    (correct, bugState) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
                         @Override
                         public int read(long position, ByteBuffer into) {
                             ByteBuffer little = into.slice(into.position(), Math.min(4096, into.remaining()));
@@ -68,7 +71,7 @@ final class SnapshotBugs {
                             return read;
                         }
                     })),
-            inMemory("missing-snapshots-are-not-opened", (correct, memo) -> new Wrapped(correct) {
+            inMemory("missing-snapshots-are-not-opened", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public Optional<SnapshotSource> openSnapshot(LogPosition last) {
                     return super.openSnapshot(last)
@@ -77,7 +80,7 @@ final class SnapshotBugs {
             }),
             inMemory(
                     "unfinished-snapshots-are-invisible",
-                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
                         private boolean isCommitted;
 
                         @Override
@@ -95,13 +98,13 @@ final class SnapshotBugs {
                     })),
             inMemory(
                     "sinks-know-their-position",
-                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
                         @Override
                         public long position() {
                             return 0;
                         }
                     })),
-            inMemory("one-sink-at-a-time", (correct, memo) -> new Wrapped(correct) {
+            inMemory("one-sink-at-a-time", (correct, bugState) -> new Wrapped(correct) {
                 private @Nullable SnapshotSink open;
 
                 @Override
@@ -115,7 +118,7 @@ final class SnapshotBugs {
             }),
             inMemory(
                     "commit-ends-a-sink",
-                    (correct, memo) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withSink(correct, sink -> new Wrapped.WrappedSink(sink) {
                         private boolean isCommitted;
 
                         @Override
@@ -133,7 +136,7 @@ final class SnapshotBugs {
                     })),
             inMemory(
                     "snapshots-stay-while-they-are-read",
-                    (correct, memo) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
+                    (correct, bugState) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
                         @Override
                         public int read(long position, ByteBuffer into) {
                             return correct.openSnapshot(info().last())
@@ -143,7 +146,7 @@ final class SnapshotBugs {
                     })),
             inMemory(
                     "received-snapshots-are-kept",
-                    (correct, memo) -> withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
                         @Override
                         public SnapshotInfo commit() {
                             SnapshotInfo received = super.commit();
@@ -155,14 +158,14 @@ final class SnapshotBugs {
                                     received.checksum() + 1);
                         }
                     })),
-            inMemory("transfers-go-on", (correct, memo) -> new Wrapped(correct) {
+            inMemory("transfers-go-on", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
                     forgetTransfer(correct);
                     return super.receiveSnapshot(announced);
                 }
             }),
-            inMemory("transfers-survive-restarts", (correct, memo) -> new Wrapped(correct) {
+            inMemory("transfers-survive-restarts", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
@@ -170,33 +173,33 @@ final class SnapshotBugs {
                     return state;
                 }
             }),
-            inMemory("transfers-are-not-mixed", (correct, memo) -> new Wrapped(correct) {
+            inMemory("transfers-are-not-mixed", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-                    @Nullable SnapshotInfo begun = memo.snapshot;
+                    @Nullable SnapshotInfo begun = bugState.snapshot;
                     SnapshotInfo taken = begun != null && begun.last().equals(announced.last()) ? begun : announced;
-                    memo.snapshot = taken;
+                    bugState.snapshot = taken;
                     return super.receiveSnapshot(taken);
                 }
             }),
-            inMemory("unfinished-transfers-are-invisible", (correct, memo) -> new Wrapped(correct) {
+            inMemory("unfinished-transfers-are-invisible", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-                    memo.snapshot = announced;
+                    bugState.snapshot = announced;
                     return super.receiveSnapshot(announced);
                 }
 
                 @Override
                 public Optional<SnapshotSource> openSnapshot(LogPosition last) {
                     return super.openSnapshot(last)
-                            .or(() -> Optional.ofNullable(memo.snapshot)
+                            .or(() -> Optional.ofNullable(bugState.snapshot)
                                     .filter(part -> part.last().equals(last))
                                     .map(SnapshotBugs::emptySource));
                 }
             }),
             inMemory(
                     "damaged-transfers-are-refused",
-                    (correct, memo) -> withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
+                    (correct, bugState) -> withTransfer(correct, sink -> new Wrapped.WrappedSink(sink) {
                         @Override
                         public SnapshotInfo commit() {
                             try {

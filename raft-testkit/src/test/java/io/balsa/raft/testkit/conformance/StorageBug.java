@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record StorageBug(String promise, StorageUnderTest storage) {
 
     /** State that a faulty storage keeps outside the store, across restarts. */
-    static final class Memo {
+    static final class BugState {
         final List<LogEntry> memberships = new ArrayList<>();
         final List<EntryRun> dropped = new ArrayList<>();
         HardState hardState = HardState.INITIAL;
@@ -47,7 +47,7 @@ record StorageBug(String promise, StorageUnderTest storage) {
     /** Wraps a correct storage in a faulty one. */
     @FunctionalInterface
     interface InMemory {
-        Storage around(Storage correct, Memo memo);
+        Storage around(Storage correct, BugState bugState);
     }
 
     /** Wraps a correct storage on this disk in a faulty one. */
@@ -77,22 +77,22 @@ record StorageBug(String promise, StorageUnderTest storage) {
     record MemoryUnderTest(InMemory bug) implements StorageUnderTest {
 
         /** The correct storage. */
-        static final MemoryUnderTest CORRECT = new MemoryUnderTest((correct, memo) -> correct);
+        static final MemoryUnderTest CORRECT = new MemoryUnderTest((correct, bugState) -> correct);
 
         @Override
         public Store newStore() {
             MemoryStorage memory = new MemoryStorage();
-            Memo memo = new Memo();
+            BugState bugState = new BugState();
             return new Store() {
                 @Override
                 public Storage storage() {
-                    return bug.around(memory, memo);
+                    return bug.around(memory, bugState);
                 }
 
                 @Override
                 public void crash(long seed) {
                     memory.loseUnsynced();
-                    memo.crashed = true;
+                    bugState.crashed = true;
                 }
             };
         }

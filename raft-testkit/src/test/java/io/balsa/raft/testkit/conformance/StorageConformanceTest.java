@@ -105,7 +105,7 @@ class StorageConformanceTest {
     }
 
     @Test
-    @DisplayName("refuses to check what it cannot")
+    @DisplayName("refuses a check that the storage lacks the ability for")
     void refusesUnsupportedChecks() {
         StoragePromise promise = promise("synced-entries-survive");
         StorageUnderTest storage = () -> () -> FileStorage.open(parent);

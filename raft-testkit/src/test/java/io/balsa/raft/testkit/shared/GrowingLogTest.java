@@ -37,7 +37,7 @@ class GrowingLogTest {
 
     @ParameterizedTest
     @EnumSource
-    void zerosRunAheadOfSmallBatchesOnly(Store store) {
+    void preallocatesOnlyForSmallBatches(Store store) {
         create(store);
         append(8, LARGE);
         long before = disk.usedBytes();

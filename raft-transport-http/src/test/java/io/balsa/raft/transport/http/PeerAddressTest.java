@@ -55,7 +55,7 @@ class PeerAddressTest {
         "https://a:1, has no TLS",
         "127.0.0.1:0, port 0"
     })
-    void isRefusedByNameIfItCannotBeDialled(String address, String reason) {
+    void isRefusedWithAReasonIfItCannotBeDialled(String address, String reason) {
         assertThatThrownBy(() -> one.transport.checkAddress(address))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(address, reason);

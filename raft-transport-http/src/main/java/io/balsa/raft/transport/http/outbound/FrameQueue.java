@@ -51,8 +51,8 @@ final class FrameQueue {
         }
 
         /**
-         * A reversed stack. Its head is in a new object, because each store of a young node into an old one costs a GC
-         * barrier.
+         * A reversed stack. Each batch is a new object, so that polling updates a young object: storing a young node in
+         * the long-lived queue would cost a GC barrier each time.
          */
         private static final class Batch {
             private @Nullable Node oldest;
