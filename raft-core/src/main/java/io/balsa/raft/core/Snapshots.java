@@ -11,7 +11,7 @@ final class Snapshots {
     private long trailingEntries;
     private Optional<InstallSnapshot> chunk = Optional.empty();
     private boolean storing;
-    private long urgentIndex; // the log may be unreadable up to here
+    private long urgentIndex; // compact up to here as soon as possible
 
     Snapshots(RaftLog log, long trailingEntries) {
         this.log = log;
@@ -59,7 +59,7 @@ final class Snapshots {
         }
     }
 
-    /** Compacts through the newest snapshot once, as after corruption. */
+    /** Makes the next compaction discard the trailing entries too, up to the newest snapshot; used after corruption. */
     void dropTrailing() {
         urgentIndex = Math.max(urgentIndex, log.restorableIndex());
     }

@@ -289,7 +289,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a vote counts although a refusal came before it, which may have been the answer to the same request")
+    @DisplayName("a granted vote counts even after a rejection from the same voter, since requests can be duplicated")
     void aVoteUndoesARefusal() {
         TestServer server = Setup.cluster(3).candidate(2);
 
@@ -301,7 +301,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("rejecting a request from an earlier term does not count as a rejection in the current term")
-    void aStaleRequestIsNoLostVote() {
+    void aReplyToAStaleRequestIsNotARejection() {
         TestServer voter = Setup.cluster(3).currentTerm(2).server(1);
         voter.receives(new RequestVote(1, TWO, ONE, LogPosition.ZERO));
         voter.persists();

@@ -124,7 +124,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("shares a round with all that came since the last one")
+    @DisplayName("shares a heartbeat round with all reads that arrived since the previous round")
     void readsShareARound() {
         TestServer leader = Setup.cluster(3).leader(1);
 

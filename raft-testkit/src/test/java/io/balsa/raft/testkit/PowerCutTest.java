@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster of three real nodes on real file storages, stepped on one thread, whose power fails again and again: a killed
- * process leaves the page cache behind, a power cut does not.
+ * Repeatedly cuts the power of three real nodes with file storages, stepped on one thread. Unlike a killed process, a
+ * power cut also loses the page cache.
  */
 @DisplayName("When the power of a whole cluster is cut")
 class PowerCutTest {

@@ -148,7 +148,7 @@ class RemoteSimulationTest {
         }
 
         private void change(Predicate<Membership> done, Function<MembershipAdmin, CompletableFuture<?>> change) {
-            cluster.insist(
+            cluster.retryUntilDone(
                     node -> done.test(node.status().membership())
                             ? node.barrier()
                             : change.apply(node.membership()).thenRun(() -> {}),

@@ -143,7 +143,7 @@ final class Nemesis {
             case CLOG ->
                 network.clog(SimulatedNetwork.link(victim.number(), another(victim, chance)), scheduled.lastsNanos());
             case FALSE_ALARM ->
-                network.alarm(
+                network.reportUnreachable(
                         victim.number(),
                         servers.get(another(victim, chance) - 1).id());
             case FALSE_DEATH -> {

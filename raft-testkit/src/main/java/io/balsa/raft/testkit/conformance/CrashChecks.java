@@ -18,12 +18,12 @@ final class CrashChecks {
     static final List<StoragePromise> ALL = List.of(
             promise(
                     "synced-entries-survive",
-                    "Entries that were appended before a sync that returned are found after any crash.",
+                    "Entries that were appended before a completed sync survive any crash.",
                     CrashChecks::syncedEntriesSurvive),
             promise(
                     "synced-term-and-vote-survive",
-                    "A term and vote that were written before a sync that returned are found after any crash, unless later"
-                            + " ones are.",
+                    "A term and vote that were written before a completed sync survive any crash, unless later"
+                            + " ones replace them.",
                     CrashChecks::syncedTermAndVoteSurvive),
             promise(
                     "term-and-vote-change-together",
@@ -106,11 +106,11 @@ final class CrashChecks {
 
     private static void syncedEntriesSurvive(Ledger ledger, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
-        List<LogEntry> certain = ledger.certain();
+        List<LogEntry> syncedEntries = ledger.syncedEntries();
         Expect.that(
-                entries.size() >= certain.size()
-                        && entries.subList(0, certain.size()).equals(certain),
-                "The entries " + certain + " were synced, but there are only " + entries + ".");
+                entries.size() >= syncedEntries.size()
+                        && entries.subList(0, syncedEntries.size()).equals(syncedEntries),
+                "The entries " + syncedEntries + " were synced, but there are only " + entries + ".");
     }
 
     private static void syncedTermAndVoteSurvive(Ledger ledger, StorageFixture fixture, StoredState found) {
@@ -164,8 +164,8 @@ final class CrashChecks {
             hit[0] = false;
             for (int seed = 0; seed < Crashes.SEEDS; seed++) {
                 int at = operation;
-                int way = seed;
-                StorageFixture.use(storage, fixture -> hit[0] |= crashInOpening(fixture, at, way));
+                int crashSeed = seed;
+                StorageFixture.use(storage, fixture -> hit[0] |= crashInOpening(fixture, at, crashSeed));
             }
         }
         Expect.that(!hit[0], "Opening takes more than " + Crashes.MAX_OPERATIONS + " operations.");

@@ -69,16 +69,16 @@ final class Ledger {
     }
 
     /** The synced entries that no later write has overwritten. */
-    List<LogEntry> certain() {
-        List<LogEntry> certain = logs.get(syncedLog);
+    List<LogEntry> syncedEntries() {
+        List<LogEntry> syncedEntries = logs.get(syncedLog);
         for (List<LogEntry> later : logsSinceSync()) {
             int same = 0;
-            while (same < Math.min(certain.size(), later.size())
-                    && certain.get(same).equals(later.get(same))) {
+            while (same < Math.min(syncedEntries.size(), later.size())
+                    && syncedEntries.get(same).equals(later.get(same))) {
                 same++;
             }
-            certain = certain.subList(0, same);
+            syncedEntries = syncedEntries.subList(0, same);
         }
-        return certain;
+        return syncedEntries;
     }
 }

@@ -64,7 +64,7 @@ final class Values {
         return StandardCharsets.UTF_8.decode(bytes).toString();
     }
 
-    /** Text of several blocks of any disk, no two of which are equal. */
+    /** A text that spans many disk blocks, each with different content. */
     static String longText() {
         StringBuilder text = new StringBuilder();
         for (int line = 0; text.length() < 300_000; line++) {

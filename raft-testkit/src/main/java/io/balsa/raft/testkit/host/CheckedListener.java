@@ -12,7 +12,7 @@ final class CheckedListener implements LeadershipListener {
 
     private final SimulatedReplica replica;
     private final HostCluster cluster;
-    private final int process;
+    private final int crashesAtStart;
     private long heldTerm = NONE;
     private long lastGainedTerm = NONE;
     private boolean removed;
@@ -20,7 +20,7 @@ final class CheckedListener implements LeadershipListener {
     CheckedListener(SimulatedReplica replica) {
         this.replica = replica;
         cluster = replica.host.cluster;
-        process = replica.host.crashes();
+        crashesAtStart = replica.host.crashes();
     }
 
     @Override
@@ -43,7 +43,10 @@ final class CheckedListener implements LeadershipListener {
         heldTerm = NONE;
     }
 
-    /** The replica has applied a command of this term. A gain promised that none of an earlier term would follow. */
+    /**
+     * The replica has applied a command of this term. After a listener gains a term, no command of an earlier term may
+     * be applied.
+     */
     void onApplied(long term) {
         require(
                 term >= lastGainedTerm,
@@ -65,7 +68,7 @@ final class CheckedListener implements LeadershipListener {
     }
 
     private boolean hasCrashed() {
-        return replica.host.crashes() != process;
+        return replica.host.crashes() != crashesAtStart;
     }
 
     private long leadingTerm() {
@@ -73,7 +76,7 @@ final class CheckedListener implements LeadershipListener {
         return status.isLeader() ? status.term() : NONE;
     }
 
-    /** The node ignores what a listener throws. */
+    /** Fails the run directly, because the node ignores exceptions from a listener. */
     private void require(boolean holds, String fault) {
         if (!holds) {
             cluster.fail(replica, new Violation("E1", "a leadership listener " + fault));

@@ -33,7 +33,7 @@ final class HostFiles {
     /** Flips a bit of the log. Call it after a clean shutdown: otherwise a corrupt last batch looks like a torn one. */
     void flipLogBit() {
         expectLogLoss();
-        // Mostly early, because the end may be unused.
+        // Favours early offsets, because the end of the segment may be unused.
         flip(disk, host.cluster.pick(segments()), size -> draws.logUniform(512, 511 + size) - 512);
     }
 

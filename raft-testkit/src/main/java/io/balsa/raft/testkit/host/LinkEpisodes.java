@@ -96,7 +96,7 @@ final class LinkEpisodes {
     private void reportGoneLate(SimulatedHost gone, SimulatedHost peer) {
         if (!peer.equals(gone) && draws.nextBoolean()) {
             cluster.world.in(cluster.links.late(), () -> {
-                cluster.network.alarm(peer.number, gone.member.id());
+                cluster.network.reportUnreachable(peer.number, gone.member.id());
                 cluster.network.reportGone(peer.number, gone.member.id());
                 if (gone.isUp()) {
                     cluster.coverage.count(HostCounter.LATE_DEATH_REPORTS);

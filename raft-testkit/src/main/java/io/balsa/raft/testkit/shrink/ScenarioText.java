@@ -25,7 +25,9 @@ import java.util.TreeMap;
  * fate FROM-&gt;TO KIND NUMBER after TIME [again TIME]
  * </pre>
  *
- * An option that is not given has a quiet default. {@code expects} names the invariant that the scenario violates or once did.
+ * A {@code strike} is a scheduled fault, an {@code errand} an admin action, a {@code step} a client request, and a
+ * {@code fate} the loss, delay or duplication of one message. An omitted option defaults to a value that injects no
+ * faults. {@code expects} names the invariant that the scenario violates or once did.
  */
 public final class ScenarioText {
 

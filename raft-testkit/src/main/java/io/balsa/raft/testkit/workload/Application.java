@@ -23,13 +23,13 @@ public record Application<M extends StateMachine>(
         Optional<Function<M, Object>> state) {
 
     /** Returns a copy with this command generator. */
-    public Application<M> withCommands(Function<RandomGenerator, byte[]> others) {
-        return new Application<>(machines, others, queries, describe, state);
+    public Application<M> withCommands(Function<RandomGenerator, byte[]> generator) {
+        return new Application<>(machines, generator, queries, describe, state);
     }
 
     /** Returns a copy with this query generator. */
-    public Application<M> withQueries(Function<RandomGenerator, Function<M, Object>> these) {
-        return new Application<>(machines, commands, Optional.of(these), describe, state);
+    public Application<M> withQueries(Function<RandomGenerator, Function<M, Object>> queryGenerator) {
+        return new Application<>(machines, commands, Optional.of(queryGenerator), describe, state);
     }
 
     /** Returns a copy with this command formatter. */
@@ -38,8 +38,8 @@ public record Application<M extends StateMachine>(
     }
 
     /** Returns a copy that compares states. */
-    public Application<M> withState(Function<M, Object> of) {
-        return new Application<>(machines, commands, queries, describe, Optional.of(of));
+    public Application<M> withState(Function<M, Object> extractor) {
+        return new Application<>(machines, commands, queries, describe, Optional.of(extractor));
     }
 
     /** Formats a command. A failure of the user's formatter must not hide the violation being reported. */

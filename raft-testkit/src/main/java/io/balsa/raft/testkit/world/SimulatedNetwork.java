@@ -61,22 +61,22 @@ public final class SimulatedNetwork {
     private static final int KINDS = 32;
     private static final int OTHER_GROUP = 0; // pseudo kind: a frame of a group other than 0
     private static final int END_OF_PROCESS = 15; // pseudo kind: the operating system's notice that a process has ended
-    private static final int BESIDE_RAFT = 64; // the first kind that is not a Raft message; see NodeMessage
+    private static final int FIRST_NODE_MESSAGE_KIND = 64; // the first kind that is not a Raft message; see NodeMessage
 
     private final World world;
     private final Fates fates;
     private final Watcher watcher;
-    private final @Nullable End[] ends;
+    private final @Nullable SimulatedTransport[] transports;
     private final long[] @Nullable [] sent; // by link and kind
     private final long[] lastArrival; // by link
-    private final long[] numbered; // by link
+    private final long[] lastSequence; // by link
     private final long[] lastBeforeHealing; // by link: the last sequence number before the faults ended
     private final long[] cloggedUntil; // by link
     private final @Nullable String[] onlyAddresses; // by server; null while it listens on all its addresses
     private final @Nullable ByteBuffer[] lastFrames; // by link
     private final List<Cut> cuts = new ArrayList<>();
     private final boolean inOrder;
-    private boolean fair;
+    private boolean faultFree;
     private long highestDelayedTerm;
 
     public SimulatedNetwork(World world, Fates fates, NetworkProfile networkProfile, int servers, Watcher watcher) {
@@ -84,12 +84,12 @@ public final class SimulatedNetwork {
         this.fates = fates;
         this.watcher = watcher;
         int links = (servers + 1) * MAX_SERVERS;
-        ends = new End[servers + 1];
+        transports = new SimulatedTransport[servers + 1];
         sent = new long[links][];
         onlyAddresses = new String[servers + 1];
         lastArrival = new long[links];
         lastFrames = new ByteBuffer[links];
-        numbered = new long[links];
+        lastSequence = new long[links];
         lastBeforeHealing = new long[links];
         cloggedUntil = new long[links];
         inOrder = networkProfile.inOrder();
@@ -116,14 +116,17 @@ public final class SimulatedNetwork {
     }
 
     private boolean listensAt(NodeId server, String address) {
-        if (server.value() >= ends.length || serverAt(address) != server.value()) {
+        if (server.value() >= transports.length || serverAt(address) != server.value()) {
             return false;
         }
         String only = onlyAddresses[(int) server.value()];
         return only == null || only.equals(address);
     }
 
-    /** Delivers a message now, unless its link is cut. It bears the link's latest stamp: strict nodes drop unstamped frames. */
+    /**
+     * Delivers a message now, unless its link is cut. The message gets the stamp of the link's latest frame, because
+     * strict nodes drop unstamped frames.
+     */
     public void redeliver(Message message) {
         int link = link((int) message.from().value(), (int) message.to().value());
         ByteBuffer last = Objects.requireNonNullElse(lastFrames[link], ByteBuffer.allocate(0));
@@ -158,47 +161,50 @@ public final class SimulatedNetwork {
      * requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
      */
     public void endFaults() {
-        if (!fair) {
-            System.arraycopy(numbered, 0, lastBeforeHealing, 0, numbered.length);
+        if (!faultFree) {
+            System.arraycopy(lastSequence, 0, lastBeforeHealing, 0, lastSequence.length);
         }
-        fair = true;
+        faultFree = true;
         cuts.clear();
         Arrays.fill(cloggedUntil, 0);
     }
 
-    /** The highest term that a message sent before the faults ended has imposed on a receiver since. Vote requests impose none. */
+    /**
+     * The highest term among the messages that were sent before the faults ended and delivered afterwards, apart from
+     * vote and pre-vote requests.
+     */
     public long highestDelayedTerm() {
         return highestDelayedTerm;
     }
 
     /** Whether the network's faults have ended. */
     public boolean isFaultFree() {
-        return fair;
+        return faultFree;
     }
 
     /** The transport of a process that is about to start. */
     public Transport transport() {
-        return new End();
+        return new SimulatedTransport();
     }
 
     /** Stops delivering to this server's current process. */
     public void disconnect(int server) {
-        ends[server] = null;
+        transports[server] = null;
     }
 
     /** Falsely reports to a server that a peer is unreachable. */
-    public void alarm(int server, NodeId peer) {
-        End end = ends[server];
-        if (end != null) {
-            end.alarm(peer);
+    public void reportUnreachable(int server, NodeId peer) {
+        SimulatedTransport transport = transports[server];
+        if (transport != null) {
+            transport.reportUnreachable(peer);
         }
     }
 
     /** Falsely reports to a server that a peer's process is gone. */
     public void reportGone(int server, NodeId peer) {
-        End end = ends[server];
-        if (end != null) {
-            end.reportGone(peer);
+        SimulatedTransport transport = transports[server];
+        if (transport != null) {
+            transport.reportGone(peer);
         }
     }
 
@@ -207,14 +213,14 @@ public final class SimulatedNetwork {
      * can reach it notice, unless the server restarts first.
      */
     public void refuseFor(int server) {
-        for (int other = 1; other < ends.length; other++) {
+        for (int other = 1; other < transports.length; other++) {
             int link = link(server, other);
             int back = link(other, server);
             int notified = other;
             Fate fate = fate(link, END_OF_PROCESS);
             if (!fate.lost()) {
                 world.in(fate.delayNanos(), () -> {
-                    if (ends[server] == null && isOpen(link) && isOpen(back)) {
+                    if (transports[server] == null && isOpen(link) && isOpen(back)) {
                         reportGone(notified, new NodeId(server));
                     }
                 });
@@ -223,7 +229,7 @@ public final class SimulatedNetwork {
     }
 
     private Fate fate(int link, int kind) {
-        if (fair) {
+        if (faultFree) {
             return Fate.arrives(NetworkProfile.FAIR.mostDelayNanos());
         }
         long[] byKind = sent[link];
@@ -231,7 +237,10 @@ public final class SimulatedNetwork {
             byKind = new long[KINDS];
             sent[link] = byKind;
         }
-        return fates.fate(link, kind, ++byKind[kind < BESIDE_RAFT ? kind : kind - BESIDE_RAFT + KINDS / 2]);
+        return fates.fate(
+                link,
+                kind,
+                ++byKind[kind < FIRST_NODE_MESSAGE_KIND ? kind : kind - FIRST_NODE_MESSAGE_KIND + KINDS / 2]);
     }
 
     /** Frames of other groups meet the same faults, but are neither decoded nor shown to the watcher. */
@@ -242,9 +251,9 @@ public final class SimulatedNetwork {
             return;
         }
         Runnable arrival = () -> {
-            End end = ends[to];
-            if (end != null && isOpen(link)) {
-                end.receive(new NodeId(from), advertised, frame.group(), frame.joined());
+            SimulatedTransport transport = transports[to];
+            if (transport != null && isOpen(link)) {
+                transport.receive(new NodeId(from), advertised, frame.group(), frame.joined());
             }
         };
         world.in(delay(link, fate.delayNanos()), arrival);
@@ -267,13 +276,13 @@ public final class SimulatedNetwork {
             watcher.onLost(message);
             return;
         }
-        long number = ++numbered[link];
+        long number = ++lastSequence[link];
         world.in(delay(link, fate.delayNanos()), () -> deliver(link, advertised, payload, message, number));
         if (fate.isRepeated()) {
             ByteBuffer copy = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate());
             copy.flip();
             world.in(fate.againNanos(), () -> {
-                if (ends[to] != null && isOpen(link)) {
+                if (transports[to] != null && isOpen(link)) {
                     watcher.onRepeated(message);
                 }
                 deliver(link, advertised, copy, message, number);
@@ -284,7 +293,7 @@ public final class SimulatedNetwork {
     private long delay(int link, long drawn) {
         long now = world.nowNanos();
         long arrival = Math.max(now + drawn, cloggedUntil[link]);
-        if (inOrder || fair) {
+        if (inOrder || faultFree) {
             arrival = Math.max(arrival, lastArrival[link]);
             lastArrival[link] = drawn > NetworkProfile.LATE_NANOS ? lastArrival[link] : arrival;
         }
@@ -315,17 +324,17 @@ public final class SimulatedNetwork {
                 return;
             }
         }
-        End end = ends[link % MAX_SERVERS];
-        if (end != null) {
+        SimulatedTransport transport = transports[link % MAX_SERVERS];
+        if (transport != null) {
             if (number <= lastBeforeHealing[link] && !(message instanceof PreVote || message instanceof RequestVote)) {
                 highestDelayedTerm = Math.max(highestDelayedTerm, message.term());
             }
             watcher.onDelivered(message, link, number);
-            end.receive(message.from(), advertised, 0, payload);
+            transport.receive(message.from(), advertised, 0, payload);
         }
     }
 
-    private final class End implements Transport {
+    private final class SimulatedTransport implements Transport {
 
         private final AddressBook addresses = new AddressBook();
         private @Nullable String advertised;
@@ -336,7 +345,7 @@ public final class SimulatedNetwork {
         public void start(NodeIdentity identity, Receiver listener) {
             self = (int) identity.node().value();
             receiver = listener;
-            ends[self] = this;
+            transports[self] = this;
         }
 
         @Override
@@ -363,7 +372,7 @@ public final class SimulatedNetwork {
         @Override
         public void send(NodeId to, Frame frame) {
             String address = addresses.addressOf(to).orElse(null);
-            boolean running = self != 0 && ends[self] == this;
+            boolean running = self != 0 && transports[self] == this;
             if (!running || address == null || frame.sizeBytes() > Frame.MAX_BYTES) {
                 return;
             }
@@ -372,7 +381,7 @@ public final class SimulatedNetwork {
                 return;
             }
             int server = (int) to.value();
-            if (ends[server] == null || !isOpen(link(self, server))) {
+            if (transports[server] == null || !isOpen(link(self, server))) {
                 addresses.failed(to, address); // a real transport cannot tell this from a wrong address
             }
             if (frame.group() == 0) {
@@ -395,7 +404,7 @@ public final class SimulatedNetwork {
             }
         }
 
-        void alarm(NodeId peer) {
+        void reportUnreachable(NodeId peer) {
             Receiver listener = receiver;
             if (listener != null) {
                 listener.onUnreachable(peer);
@@ -411,8 +420,8 @@ public final class SimulatedNetwork {
 
         @Override
         public void close() {
-            if (ends[self] == this) {
-                ends[self] = null;
+            if (transports[self] == this) {
+                transports[self] = null;
             }
         }
     }

@@ -68,7 +68,7 @@ public final class WorldScheduler implements AgentScheduler {
         private final Agent agent;
         private final FailureHandler onFailure;
         private World.@Nullable Event cycle; // scheduled when there is work
-        private World.@Nullable Event alarm; // scheduled for a deadline, which may since have moved
+        private World.@Nullable Event reportUnreachable; // scheduled for a deadline, which may since have moved
         private boolean late; // the cycle is waiting for a process pause to end
         private boolean stopped;
         private boolean inCycle;
@@ -98,14 +98,14 @@ public final class WorldScheduler implements AgentScheduler {
                 cycle.cancel();
                 cycle = null;
             }
-            if (alarm != null) {
-                alarm.cancel();
-                alarm = null;
+            if (reportUnreachable != null) {
+                reportUnreachable.cancel();
+                reportUnreachable = null;
             }
         }
 
         private void onAlarm() {
-            alarm = null;
+            reportUnreachable = null;
             if (inCycle) {
                 return; // blocked on the disk while other events run; rescheduled when the cycle ends
             }
@@ -123,13 +123,13 @@ public final class WorldScheduler implements AgentScheduler {
                 return;
             }
             long delay = Math.max(1, host.worldNanos(nanos));
-            if (alarm != null) {
-                if (alarm.timeNanos() <= world.nowNanos() + delay) {
+            if (reportUnreachable != null) {
+                if (reportUnreachable.timeNanos() <= world.nowNanos() + delay) {
                     return;
                 }
-                alarm.cancel();
+                reportUnreachable.cancel();
             }
-            alarm = world.in(delay, this::onAlarm);
+            reportUnreachable = world.in(delay, this::onAlarm);
         }
 
         private void run() {

@@ -37,11 +37,11 @@ class CoverageWatchTest {
     @Test
     @DisplayName("elections won, and as lost every candidacy that ends without a win")
     void elections() {
-        cluster.want(1, CANDIDATE, 1).becomes().unsynced();
-        cluster.want(1, CANDIDATE, 2).becomes().unsynced();
-        cluster.want(1, LEADER, 2).becomes().unsynced();
-        cluster.want(2, CANDIDATE, 3).becomes().unsynced();
-        cluster.want(2, FOLLOWER, 3).becomes().unsynced();
+        cluster.ready(1, CANDIDATE, 1).becomes().unsynced();
+        cluster.ready(1, CANDIDATE, 2).becomes().unsynced();
+        cluster.ready(1, LEADER, 2).becomes().unsynced();
+        cluster.ready(2, CANDIDATE, 3).becomes().unsynced();
+        cluster.ready(2, FOLLOWER, 3).becomes().unsynced();
 
         assertThat(count(Counter.ELECTIONS_WON)).isEqualTo(1);
         assertThat(count(Counter.ELECTIONS_LOST)).isEqualTo(2);
@@ -51,12 +51,12 @@ class CoverageWatchTest {
     @DisplayName("a split vote if a voter had voted for another candidate and the term had no winner")
     void splitVotes() {
         for (long term : new long[] {1, 2}) {
-            cluster.want(1, CANDIDATE, term).vote(1).becomes().synced();
-            cluster.want(2, CANDIDATE, term).vote(2).becomes().synced();
+            cluster.ready(1, CANDIDATE, term).vote(1).becomes().synced();
+            cluster.ready(2, CANDIDATE, term).vote(2).becomes().synced();
             cluster.watch.onSent(new RequestVoteReply(term, N1, N2, false));
             cluster.watch.onSent(new RequestVoteReply(term, N2, N1, false));
         }
-        cluster.want(1, LEADER, 2).becomes().unsynced();
+        cluster.ready(1, LEADER, 2).becomes().unsynced();
         cluster.watch.onSent(new RequestVoteReply(2, N3, N2, false)); // because its log is longer: it has not voted
         cluster.watch.finish();
 
@@ -66,10 +66,10 @@ class CoverageWatchTest {
     @Test
     @DisplayName("a leader that steps down in its own term as a CheckQuorum step-down")
     void checkQuorum() {
-        cluster.want(1, LEADER, 1).becomes().unsynced();
-        cluster.want(1, FOLLOWER, 1).becomes().unsynced();
-        cluster.want(2, LEADER, 2).becomes().unsynced();
-        cluster.want(2, FOLLOWER, 3).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, FOLLOWER, 1).becomes().unsynced();
+        cluster.ready(2, LEADER, 2).becomes().unsynced();
+        cluster.ready(2, FOLLOWER, 3).becomes().unsynced();
 
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isEqualTo(1);
     }
@@ -77,26 +77,26 @@ class CoverageWatchTest {
     @Test
     @DisplayName("a leader change with proposals in flight, whether the old leader crashed, stepped down or continues")
     void changesInFlight() {
-        cluster.want(1, LEADER, 1)
+        cluster.ready(1, LEADER, 1)
                 .becomes()
                 .note(new Notice.Appended(1, 1, 1, 2))
                 .unsynced();
-        cluster.want(2, LEADER, 2)
+        cluster.ready(2, LEADER, 2)
                 .becomes()
                 .note(new Notice.Appended(1, 3, 2, 1))
                 .unsynced(); // server 1 keeps leading
         cluster.watch.onCrash(N2);
-        cluster.want(3, LEADER, 3)
+        cluster.ready(3, LEADER, 3)
                 .becomes()
                 .note(new Notice.Appended(1, 4, 3, 1))
                 .unsynced(); // 2 has crashed
-        cluster.want(3, LEADER, 3).commit(4).unsynced();
-        cluster.want(4, LEADER, 4)
+        cluster.ready(3, LEADER, 3).commit(4).unsynced();
+        cluster.ready(4, LEADER, 4)
                 .becomes()
                 .note(new Notice.Appended(1, 5, 4, 1))
                 .unsynced(); // nothing was in flight
-        cluster.want(4, FOLLOWER, 5).becomes().unsynced();
-        cluster.want(5, LEADER, 6).becomes().unsynced(); // 4 has stepped down
+        cluster.ready(4, FOLLOWER, 5).becomes().unsynced();
+        cluster.ready(5, LEADER, 6).becomes().unsynced(); // 4 has stepped down
 
         assertThat(count(Counter.LEADER_CHANGES_IN_FLIGHT)).isEqualTo(3);
     }
@@ -104,10 +104,10 @@ class CoverageWatchTest {
     @Test
     @DisplayName("truncations by the entries dropped, and none if a log only grows")
     void truncations() {
-        cluster.want(1, FOLLOWER, 1).append(entries(1, 12, 1)).unsynced();
-        cluster.want(1, FOLLOWER, 1).append(entries(13, 14, 1)).unsynced();
-        cluster.want(1, FOLLOWER, 2).append(entries(14, 14, 2)).unsynced();
-        cluster.want(1, FOLLOWER, 3).append(entries(3, 3, 3)).unsynced();
+        cluster.ready(1, FOLLOWER, 1).append(entries(1, 12, 1)).unsynced();
+        cluster.ready(1, FOLLOWER, 1).append(entries(13, 14, 1)).unsynced();
+        cluster.ready(1, FOLLOWER, 2).append(entries(14, 14, 2)).unsynced();
+        cluster.ready(1, FOLLOWER, 3).append(entries(3, 3, 3)).unsynced();
 
         assertThat(count(Counter.TRUNCATIONS)).isEqualTo(2);
         assertThat(count(Counter.LONG_TRUNCATIONS)).isEqualTo(1);
@@ -116,13 +116,13 @@ class CoverageWatchTest {
     @Test
     @DisplayName("entries of earlier terms that are committed indirectly")
     void committedIndirectly() {
-        cluster.want(1, LEADER, 3)
+        cluster.ready(1, LEADER, 3)
                 .append(entries(1, 2, 1))
                 .append(entries(3, 3, 2))
                 .append(entries(4, 4, 3))
                 .unsynced();
-        cluster.want(1, LEADER, 3).commit(4).unsynced();
-        cluster.want(2, FOLLOWER, 3).commit(4).unsynced();
+        cluster.ready(1, LEADER, 3).commit(4).unsynced();
+        cluster.ready(2, FOLLOWER, 3).commit(4).unsynced();
 
         assertThat(count(Counter.COMMITTED_INDIRECTLY)).isEqualTo(3);
     }
@@ -131,13 +131,13 @@ class CoverageWatchTest {
     @DisplayName("figure 8 once when an entry that was durable on a majority is overwritten on each server in turn")
     void figure8() {
         for (long id : new long[] {1, 2, 3}) {
-            cluster.want(id, FOLLOWER, 4)
+            cluster.ready(id, FOLLOWER, 4)
                     .append(entries(1, 1, 1))
                     .append(entries(2, 2, 2))
                     .synced();
         }
-        cluster.want(2, FOLLOWER, 5).append(entries(2, 2, 3)).synced();
-        cluster.want(3, FOLLOWER, 5).append(entries(2, 2, 3)).synced();
+        cluster.ready(2, FOLLOWER, 5).append(entries(2, 2, 3)).synced();
+        cluster.ready(3, FOLLOWER, 5).append(entries(2, 2, 3)).synced();
 
         assertThat(count(Counter.FIGURE_8)).isEqualTo(1);
     }
@@ -145,12 +145,12 @@ class CoverageWatchTest {
     @Test
     @DisplayName("no figure 8 unless the entry was durable on a majority at one time")
     void notFigure8() {
-        cluster.want(1, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
-        cluster.want(2, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
-        cluster.want(4, FOLLOWER, 4).append(entries(1, 1, 2)).unsynced();
-        cluster.want(2, FOLLOWER, 5).append(entries(1, 1, 3)).synced();
-        cluster.want(3, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
-        cluster.want(3, FOLLOWER, 5).append(entries(1, 1, 3)).synced();
+        cluster.ready(1, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
+        cluster.ready(2, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
+        cluster.ready(4, FOLLOWER, 4).append(entries(1, 1, 2)).unsynced();
+        cluster.ready(2, FOLLOWER, 5).append(entries(1, 1, 3)).synced();
+        cluster.ready(3, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
+        cluster.ready(3, FOLLOWER, 5).append(entries(1, 1, 3)).synced();
 
         assertThat(count(Counter.FIGURE_8)).isZero();
     }
@@ -198,7 +198,7 @@ class CoverageWatchTest {
     @Test
     @DisplayName("leader pauses longer than the followers' election timeout")
     void pauses() {
-        cluster.want(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).becomes().unsynced();
         cluster.watch.onPaused(N1, TIMEOUT);
         cluster.watch.onPaused(N2, TIMEOUT + 1);
         cluster.watch.onPaused(N1, TIMEOUT + 1);
@@ -211,7 +211,7 @@ class CoverageWatchTest {
     void restarts() {
         EntryRun synced = entries(1, 1, 1);
         EntryRun lost = entries(2, 3, 1);
-        cluster.want(1, FOLLOWER, 1).append(synced).unsynced();
+        cluster.ready(1, FOLLOWER, 1).append(synced).unsynced();
         cluster.watch.onWritten(N1, synced);
         cluster.watch.onDurable(N1, 1);
         cluster.starts(1, HardState.INITIAL, synced);
@@ -229,16 +229,16 @@ class CoverageWatchTest {
     @DisplayName("crashes between the write of a term and that of the same batch's entries")
     void betweenWrites() {
         HardState state = new HardState(1, Optional.of(N2));
-        cluster.want(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();
+        cluster.ready(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();
         cluster.watch.onCrash(N1); // before both
-        cluster.want(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();
+        cluster.ready(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();
         cluster.watch.onWritten(N1, state);
         cluster.watch.onWritten(N1, entries(1, 1, 1));
         cluster.watch.onCrash(N1); // after both
         cluster.starts(1, state, entries(1, 1, 1));
         assertThat(count(Counter.CRASHES_BETWEEN_WRITES)).isZero();
 
-        cluster.want(1, FOLLOWER, 2).vote(2).append(entries(2, 2, 2)).unsynced();
+        cluster.ready(1, FOLLOWER, 2).vote(2).append(entries(2, 2, 2)).unsynced();
         cluster.watch.onWritten(N1, state);
         cluster.watch.onCrash(N1);
         assertThat(count(Counter.CRASHES_BETWEEN_WRITES)).isEqualTo(1);

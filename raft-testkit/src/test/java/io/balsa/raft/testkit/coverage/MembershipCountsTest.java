@@ -56,13 +56,13 @@ class MembershipCountsTest {
     }
 
     private void commits(long leader, long term, EntryRun run) {
-        cluster.want(leader, LEADER, term).append(run).commit(run.lastIndex()).unsynced();
+        cluster.ready(leader, LEADER, term).append(run).commit(run.lastIndex()).unsynced();
     }
 
     @Test
     @DisplayName("single-voter changes, promotions and demotions, but not the recording of a store id")
     void simple() {
-        cluster.want(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).becomes().unsynced();
         Membership learner = members(ALL, NONE, new long[] {6});
         commits(1, 1, change(1, 1, learner));
         commits(1, 1, change(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NONE, NONE)));
@@ -79,14 +79,14 @@ class MembershipCountsTest {
     @Test
     @DisplayName("joint phases, and those that outlived their leader")
     void joint() {
-        cluster.want(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).becomes().unsynced();
         commits(1, 1, change(1, 1, members(new long[] {1, 2, 3}, ALL, new long[] {4, 5})));
         commits(1, 1, change(2, 1, members(new long[] {1, 2, 3}, NONE, new long[] {4, 5})));
         assertThat(count(Counter.JOINT_SURVIVED)).isZero();
 
         EntryRun joint = change(3, 1, members(ALL, new long[] {1, 2, 3}, NONE));
         commits(1, 1, joint);
-        cluster.want(2, LEADER, 2)
+        cluster.ready(2, LEADER, 2)
                 .becomes()
                 .append(entries(1, 2, 1))
                 .append(joint)
@@ -105,34 +105,34 @@ class MembershipCountsTest {
     @Test
     @DisplayName("leaders that removed themselves, and removed servers that keep campaigning")
     void removed() {
-        cluster.want(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).becomes().unsynced();
         EntryRun removal = change(1, 1, members(new long[] {2, 3, 4, 5}, NONE, NONE));
-        cluster.want(1, LEADER, 1).append(removal).unsynced();
+        cluster.ready(1, LEADER, 1).append(removal).unsynced();
         PreVote question = new PreVote(1, NodeId.of(1), NodeId.of(2), new LogPosition(1, 1));
-        cluster.want(1, LEADER, 1).say(question).unsynced(); // not committed yet
+        cluster.ready(1, LEADER, 1).send(question).unsynced(); // not committed yet
         assertThat(count(Counter.REMOVED_SHOUTED)).isZero();
 
-        cluster.want(1, LEARNER, 1).commit(1).becomes().unsynced();
+        cluster.ready(1, LEARNER, 1).commit(1).becomes().unsynced();
         assertThat(count(Counter.LEADERS_REMOVED)).isEqualTo(1);
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isZero();
 
-        cluster.want(1, FOLLOWER, 1).commit(1).say(question).say(question).unsynced();
-        cluster.want(6, FOLLOWER, 1).say(question).unsynced(); // never was a member
+        cluster.ready(1, FOLLOWER, 1).commit(1).send(question).send(question).unsynced();
+        cluster.ready(6, FOLLOWER, 1).send(question).unsynced(); // never was a member
         assertThat(count(Counter.REMOVED_SHOUTED)).isEqualTo(1);
     }
 
     @Test
     @DisplayName("truncations that dropped a membership")
     void truncated() {
-        cluster.want(1, FOLLOWER, 1)
+        cluster.ready(1, FOLLOWER, 1)
                 .append(entries(1, 1, 1))
                 .append(change(2, 1, members(ALL, NONE, new long[] {6})))
                 .append(entries(3, 4, 1))
                 .unsynced();
-        cluster.want(1, FOLLOWER, 2).append(entries(4, 4, 2)).unsynced();
+        cluster.ready(1, FOLLOWER, 2).append(entries(4, 4, 2)).unsynced();
         assertThat(count(Counter.TRUNCATIONS_OF_MEMBERSHIP)).isZero();
 
-        cluster.want(1, FOLLOWER, 3).append(entries(2, 2, 3)).unsynced();
+        cluster.ready(1, FOLLOWER, 3).append(entries(2, 2, 3)).unsynced();
         assertThat(count(Counter.TRUNCATIONS_OF_MEMBERSHIP)).isEqualTo(1);
         assertThat(count(Counter.TRUNCATIONS)).isEqualTo(2);
     }
@@ -140,7 +140,7 @@ class MembershipCountsTest {
     @Test
     @DisplayName("transfers that succeeded or timed out, but no other refusals")
     void transfers() {
-        cluster.want(1, FOLLOWER, 1)
+        cluster.ready(1, FOLLOWER, 1)
                 .note(new Notice.TransferDone(1, NodeId.of(2)))
                 .note(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
                 .note(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
@@ -152,8 +152,8 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("nothing for servers outside the cluster's range of ids")
-    void knowsItsServers() {
-        assertThatThrownBy(() -> cluster.want(8, FOLLOWER, 1).unsynced()).isInstanceOf(RuntimeException.class);
+    @DisplayName("nothing for a server outside the cluster's range of ids, but throws")
+    void rejectsUnknownServers() {
+        assertThatThrownBy(() -> cluster.ready(8, FOLLOWER, 1).unsynced()).isInstanceOf(RuntimeException.class);
     }
 }

@@ -44,7 +44,7 @@ class SnapshotCountsTest {
 
     /** Server 1 leads term 1 and has committed up to this index. */
     private void committed(long index) {
-        cluster.want(1, LEADER, 1)
+        cluster.ready(1, LEADER, 1)
                 .becomes()
                 .append(entries(1, index, 1))
                 .commit(index)
@@ -58,8 +58,8 @@ class SnapshotCountsTest {
         RaftCore core = cluster.core(3, 1, 0);
         cluster.watch.onStep(N1, core, new Input.SnapshotTaken(snapshot(5, 1), 0, 0));
         cluster.watch.onStep(N3, core, new Input.SnapshotReceived(snapshot(5, 1)));
-        cluster.want(3, FOLLOWER, 1).install(snapshot(5, 1)).commit(5).synced();
-        cluster.want(3, FOLLOWER, 1).append(entries(6, 9, 1)).commit(9).synced();
+        cluster.ready(3, FOLLOWER, 1).install(snapshot(5, 1)).commit(5).synced();
+        cluster.ready(3, FOLLOWER, 1).append(entries(6, 9, 1)).commit(9).synced();
 
         assertThat(count(Counter.SNAPSHOTS_TAKEN)).isEqualTo(1);
         assertThat(count(Counter.SNAPSHOTS_INSTALLED)).isEqualTo(1);
@@ -162,7 +162,7 @@ class SnapshotCountsTest {
         SnapshotInfo snapshot = snapshot(kept + 9, 1);
         cluster.watch.onSnapshotPublished(N1, snapshot);
         cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, kept, 0));
-        cluster.want(1, LEADER, 1).drop(9).commit(kept + 9).unsynced();
+        cluster.ready(1, LEADER, 1).drop(9).commit(kept + 9).unsynced();
         assertThat(cluster.watch.isBeforeLogCut(N1)).isTrue();
         cluster.watch.onLogCut(N1);
         cluster.watch.onCrash(N1);

@@ -84,7 +84,7 @@ final class WatchedCluster {
     }
 
     /** Builds a server's Ready, which is empty except for what the test adds. */
-    final class Want {
+    final class ReadyBuilder {
 
         private final NodeId id;
         private final RaftRole role;
@@ -96,48 +96,48 @@ final class WatchedCluster {
         private SnapshotWork snapshots = SnapshotWork.NONE;
         private long commitIndex;
 
-        private Want(long id, RaftRole role, long term) {
+        private ReadyBuilder(long id, RaftRole role, long term) {
             this.id = NodeId.of(id);
             this.role = role;
             this.term = term;
         }
 
-        Want becomes() {
+        ReadyBuilder becomes() {
             notices.add(new Notice.RoleChanged(role, term, Optional.empty()));
             return this;
         }
 
-        Want note(Notice notice) {
+        ReadyBuilder note(Notice notice) {
             notices.add(notice);
             return this;
         }
 
-        Want append(EntryRun run) {
+        ReadyBuilder append(EntryRun run) {
             entries.add(run);
             return this;
         }
 
-        Want commit(long index) {
+        ReadyBuilder commit(long index) {
             commitIndex = index;
             return this;
         }
 
-        Want vote(long candidate) {
+        ReadyBuilder vote(long candidate) {
             state = Optional.of(new HardState(term, Optional.of(NodeId.of(candidate))));
             return this;
         }
 
-        Want install(SnapshotInfo snapshot) {
+        ReadyBuilder install(SnapshotInfo snapshot) {
             snapshots = new SnapshotWork(Optional.empty(), Optional.of(snapshot), 0);
             return this;
         }
 
-        Want drop(long index) {
+        ReadyBuilder drop(long index) {
             snapshots = new SnapshotWork(Optional.empty(), Optional.empty(), index);
             return this;
         }
 
-        Want say(Message message) {
+        ReadyBuilder send(Message message) {
             messages.add(message);
             return this;
         }
@@ -165,8 +165,8 @@ final class WatchedCluster {
         }
     }
 
-    Want want(long id, RaftRole role, long term) {
-        return new Want(id, role, term);
+    ReadyBuilder ready(long id, RaftRole role, long term) {
+        return new ReadyBuilder(id, role, term);
     }
 
     /** A real core in this term, with this many entries of that term. The watch sees its inputs and Readies. */

@@ -103,7 +103,7 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void aSummaryAttributesLostHeadersAndRepairEnds() throws IOException {
+    void theSummaryIdentifiesTheGroupsOfCorruptHeadersAndTheirRepairEnds() throws IOException {
         fill().close();
         flip(FIRST, 4 * RECORD_BYTES);
         flip(FIRST, 5 * RECORD_BYTES);
