@@ -50,8 +50,9 @@ public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, 
     }
 
     /**
-     * A validator's refusal. Releases without validators drop an unknown code, so it travels as {@link Reason#TOO_LARGE},
-     * which they treat as final too, marked by a leader, which they ignore for that reason.
+     * A validator's refusal. Releases without validators would drop a new reason code, so this is sent as {@link
+     * Reason#TOO_LARGE}, which they also treat as final. It is distinguished by a non-empty leader field, which those
+     * releases ignore for that reason code.
      */
     public static ForwardedFailure invalid(long term, NodeId from, NodeId to, ForwardId id) {
         return new ForwardedFailure(term, from, to, id, Reason.TOO_LARGE, Optional.of(from));

@@ -36,7 +36,7 @@ class MemberTest {
 
     @Test
     @DisplayName("prints as its id and address")
-    void readsAsIdAndAddress() {
+    void printsIdAndAddress() {
         assertThat(Member.of(3, "http://10.0.0.3:7001")).hasToString("n3=http://10.0.0.3:7001");
     }
 }

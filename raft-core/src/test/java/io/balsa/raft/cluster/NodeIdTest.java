@@ -47,7 +47,7 @@ class NodeIdTest {
 
     @Test
     @DisplayName("prints as n and its number")
-    void readsAsN() {
+    void printsWithThePrefixN() {
         assertThat(NodeId.of(7)).hasToString("n7");
     }
 }

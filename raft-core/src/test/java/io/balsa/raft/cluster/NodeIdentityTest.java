@@ -50,7 +50,7 @@ class NodeIdentityTest {
 
     @Test
     @DisplayName("prints as cluster, node and store")
-    void readsAsItsParts() {
+    void printsItsParts() {
         assertThat(new NodeIdentity("orders", NodeId.of(1), 255)).hasToString("orders/n1/ff");
     }
 }

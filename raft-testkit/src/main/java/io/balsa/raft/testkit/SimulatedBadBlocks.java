@@ -10,17 +10,17 @@ final class SimulatedBadBlocks {
 
     private static final int BYTES = 4096;
 
-    private final NavigableSet<Long> seen = new TreeSet<>();
+    private final NavigableSet<Long> current = new TreeSet<>();
     private final Set<Long> durable = new TreeSet<>();
 
     void add(long offset) {
-        seen.add(startOf(offset));
+        current.add(startOf(offset));
         durable.add(startOf(offset));
     }
 
-    /** How many of these bytes come before the first bad block; fails if there are none. */
+    /** Returns how many of these bytes precede the first bad block; throws if the first byte is in one. */
     int readable(long position, int length) throws IOException {
-        Long bad = seen.ceiling(startOf(position));
+        Long bad = current.ceiling(startOf(position));
         if (bad == null || length == 0) {
             return length;
         }
@@ -32,10 +32,10 @@ final class SimulatedBadBlocks {
 
     /** Repairs the blocks that a write replaces; fails if it would keep a part of one. */
     void overwrite(long position, int length, long fileSize) throws IOException {
-        if (seen.isEmpty() || length == 0) {
+        if (current.isEmpty() || length == 0) {
             return;
         }
-        Set<Long> hit = seen.subSet(startOf(position), position + length);
+        Set<Long> hit = current.subSet(startOf(position), position + length);
         for (long start : hit) {
             if (start < position || position + length < Math.min(start + BYTES, fileSize)) {
                 throw failure();
@@ -45,15 +45,15 @@ final class SimulatedBadBlocks {
     }
 
     void cut(long size) {
-        seen.tailSet(size).clear();
+        current.tailSet(size).clear();
     }
 
     void onSync() {
-        durable.retainAll(seen);
+        durable.retainAll(current);
     }
 
     void onCrash() {
-        seen.addAll(durable);
+        current.addAll(durable);
     }
 
     private static long startOf(long position) {

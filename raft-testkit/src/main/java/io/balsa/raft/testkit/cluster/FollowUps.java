@@ -52,19 +52,19 @@ final class FollowUps {
 
     /** Plans what follows a change that was just requested. It must name each server once. */
     void plan(AdminAction adminAction, MembershipChange change, SimulatedServer asked) {
-        Draws chance = Draws.stream(adminAction.chance(), "follow-up");
+        Draws draws = Draws.stream(adminAction.chance(), "follow-up");
         List<Member> newcomers = newVoters(change);
-        if (!newcomers.isEmpty() && chance.chance(0.3)) {
+        if (!newcomers.isEmpty() && draws.chance(0.3)) {
             NodeId newcomer = newcomers.get(0).id();
             if (partitions && asked.leads()) {
-                nemesis.isolate(server(newcomer), chance.between(SECOND, 4 * SECOND));
+                nemesis.isolate(server(newcomer), draws.between(SECOND, 4 * SECOND));
             }
-            world.in(chance.logUniform(SECOND / 50, SECOND), () -> meanwhile(adminAction, newcomer, chance));
+            world.in(draws.logUniform(SECOND / 50, SECOND), () -> meanwhile(adminAction, newcomer, draws));
         }
-        if (chance.chance(0.4)) {
-            boolean sameServer = chance.chance(0.3);
+        if (draws.chance(0.4)) {
+            boolean sameServer = draws.chance(0.3);
             world.in(
-                    chance.logUniform(SECOND / 1_000, 5 * SECOND),
+                    draws.logUniform(SECOND / 1_000, 5 * SECOND),
                     () -> (sameServer ? Optional.of(asked) : nemesis.leader())
                             .ifPresent(server -> repeat(change, server)));
         }
@@ -85,7 +85,7 @@ final class FollowUps {
     }
 
     /** While the newcomer is a learner, removes it, readdresses it, or removes another member ahead of it. */
-    private void meanwhile(AdminAction adminAction, NodeId newcomer, Draws chance) {
+    private void meanwhile(AdminAction adminAction, NodeId newcomer, Draws draws) {
         Optional<SimulatedServer> leader = nemesis.leader();
         Optional<Membership> now =
                 leader.flatMap(SimulatedServer::node).map(node -> node.status().membership());
@@ -94,14 +94,14 @@ final class FollowUps {
         }
         TargetMembership intended = new TargetMembership(now.get());
         List<NodeId> voters = List.copyOf(intended.voters());
-        int kind = chance.nextInt(3);
+        int kind = draws.nextInt(3);
         if (kind == 0) {
             intended.remove(newcomer);
         } else if (kind == 1) {
             String address = SimulatedNetwork.address((int) newcomer.value(), adminAction.number() * 10 + 8);
             intended.alter(intended.member(newcomer).withAddress(address));
         } else {
-            intended.remove(voters.get(chance.nextInt(voters.size())));
+            intended.remove(voters.get(draws.nextInt(voters.size())));
         }
         ensure(
                 intended.change(),

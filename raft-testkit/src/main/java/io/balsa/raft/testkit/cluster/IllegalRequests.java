@@ -29,8 +29,8 @@ final class IllegalRequests {
     }
 
     /** Returns one request, or none if the drawn kind does not apply to this membership. */
-    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws chance) {
-        return chance.nextInt(3) > 0 ? change(adminAction, status, chance) : other(adminAction, status, chance);
+    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
+        return draws.nextInt(3) > 0 ? change(adminAction, status, draws) : other(adminAction, status, draws);
     }
 
     /**
@@ -60,16 +60,16 @@ final class IllegalRequests {
         return request.stream().findFirst();
     }
 
-    private List<Request> change(AdminAction adminAction, RaftStatus status, Draws chance) {
+    private List<Request> change(AdminAction adminAction, RaftStatus status, Draws draws) {
         Membership now = status.membership();
         MembershipChange change = MembershipChange.begin();
         NodeId nonMember = new NodeId(UNKNOWN_ID);
-        NodeId voter = any(List.copyOf(now.voters()), chance);
-        return switch (chance.nextInt(8)) {
+        NodeId voter = any(List.copyOf(now.voters()), draws);
+        return switch (draws.nextInt(8)) {
             case 0 -> {
                 MembershipChange all = change;
                 for (NodeId id : now.voters()) {
-                    all = chance.nextBoolean() ? all.remove(id) : all.demote(id);
+                    all = draws.nextBoolean() ? all.remove(id) : all.demote(id);
                 }
                 yield refused("remove every voter", all, status, ChangeRefusal.LAST_VOTER);
             }
@@ -94,16 +94,16 @@ final class IllegalRequests {
         };
     }
 
-    private List<Request> other(AdminAction adminAction, RaftStatus status, Draws chance) {
-        NodeId voter = any(List.copyOf(status.membership().voters()), chance);
-        return switch (chance.nextInt(4)) {
+    private List<Request> other(AdminAction adminAction, RaftStatus status, Draws draws) {
+        NodeId voter = any(List.copyOf(status.membership().voters()), draws);
+        return switch (draws.nextInt(4)) {
             case 0 -> List.of(stale(status, voter, fresh(voter, adminAction)));
             case 1 ->
                 List.of(Request.illegal(
                         "propose too much",
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.propose(new byte[maxCommandBytes + 1])));
-            case 2 -> List.of(transferToNonVoter(status.membership(), chance));
+            case 2 -> List.of(transferToNonVoter(status.membership(), draws));
             default ->
                 List.of(Request.illegal(
                         "transfer leadership to itself",
@@ -158,8 +158,8 @@ final class IllegalRequests {
                 .tagged(fresh);
     }
 
-    private static Request transferToNonVoter(Membership now, Draws chance) {
-        boolean learner = !now.learners().isEmpty() && chance.nextBoolean();
+    private static Request transferToNonVoter(Membership now, Draws draws) {
+        boolean learner = !now.learners().isEmpty() && draws.nextBoolean();
         long id = learner ? now.learners().first().value() : UNKNOWN_ID;
         return learner
                 ? Request.plain("transfer leadership to the learner " + id, node -> node.transferLeadership(id))
@@ -169,7 +169,7 @@ final class IllegalRequests {
                         node -> node.transferLeadership(id));
     }
 
-    private static NodeId any(List<NodeId> ids, Draws chance) {
-        return new ArrayList<>(ids).get(chance.nextInt(ids.size()));
+    private static NodeId any(List<NodeId> ids, Draws draws) {
+        return new ArrayList<>(ids).get(draws.nextInt(ids.size()));
     }
 }

@@ -140,8 +140,8 @@ final class Operator {
         if (illegal.isPresent() && !ended) {
             AdminAction adminAction = illegal.get();
             long term = leader.term();
-            Draws chance = new Draws(adminAction.chance() + world.nowNanos());
-            world.in(chance.logUniform(1_000, SECOND / 20), () -> removeIntactVoters(adminAction, leader, term, lost));
+            Draws draws = new Draws(adminAction.chance() + world.nowNanos());
+            world.in(draws.logUniform(1_000, SECOND / 20), () -> removeIntactVoters(adminAction, leader, term, lost));
         }
     }
 
@@ -182,9 +182,9 @@ final class Operator {
         if (ended || node.isEmpty()) {
             return;
         }
-        Draws chance = new Draws(adminAction.chance());
+        Draws draws = new Draws(adminAction.chance());
         RaftStatus status = node.get().status();
-        for (Request request : requests.draw(adminAction, status, chance)) {
+        for (Request request : requests.draw(adminAction, status, draws)) {
             ask(adminAction, request, asked.get(), node.get());
             prepare(request);
             request.repeatable().ifPresent(change -> followUps.plan(adminAction, change, asked.get()));
@@ -193,7 +193,7 @@ final class Operator {
             }
         }
         illegal = adminAction.act() == ActionKind.ILLEGAL ? Optional.of(adminAction) : illegal;
-        then(adminAction, asked.get(), chance);
+        then(adminAction, asked.get(), draws);
     }
 
     private void ask(AdminAction adminAction, Request request, SimulatedServer server, RaftNode node) {
@@ -207,18 +207,18 @@ final class Operator {
 
     /** In some replacements one voter is partitioned throughout, and returns to a leader that it has never heard of. */
     private void leaveOneOut(AdminAction adminAction, RaftStatus asked, Membership target) {
-        Draws chance = Draws.stream(adminAction.chance(), "absence");
+        Draws draws = Draws.stream(adminAction.chance(), "absence");
         List<NodeId> joining = new ArrayList<>(target.voters());
         joining.removeIf(asked.membership()::contains);
         List<NodeId> staying = new ArrayList<>(target.voters());
         staying.removeIf(
                 id -> joining.contains(id) || id.equals(asked.identity().node()));
-        if (!asked.isLeader() || joining.isEmpty() || staying.isEmpty() || !chance.chance(0.4)) {
+        if (!asked.isLeader() || joining.isEmpty() || staying.isEmpty() || !draws.chance(0.4)) {
             return;
         }
-        long away = chance.between(3 * SECOND, 8 * SECOND);
+        long away = draws.between(3 * SECOND, 8 * SECOND);
         nemesis.isolate(
-                servers.get((int) staying.get(chance.nextInt(staying.size())).value() - 1), away);
+                servers.get((int) staying.get(draws.nextInt(staying.size())).value() - 1), away);
         long newcomer = joining.get(0).value();
         Request transfer =
                 Request.plain("transfer leadership to " + newcomer, node -> node.transferLeadership(newcomer));
@@ -255,22 +255,22 @@ final class Operator {
     }
 
     /** Usually injects a fault during the joint phase, if the change has one. */
-    private void then(AdminAction adminAction, SimulatedServer asked, Draws chance) {
+    private void then(AdminAction adminAction, SimulatedServer asked, Draws draws) {
         Trigger moment = adminAction.moment();
-        long soon = chance.between(0, adminAction.withinNanos());
-        long away = chance.between(SECOND, 6 * SECOND);
+        long soon = draws.between(0, adminAction.withinNanos());
+        long away = draws.between(SECOND, 6 * SECOND);
         Draws inJoint = new Draws(~adminAction.chance()); // a separate random stream
         if (mayBeJoint(adminAction) && inJoint.chance(0.5) && !isGentle) {
             await(asked, true, 0, () -> nemesis.isolate(asked, away));
         }
         if (moment == Trigger.THEN_CUT_OFF) {
-            if (chance.chance(0.3)) {
+            if (draws.chance(0.3)) {
                 nemesis.isolate(asked, away); // before the change is replicated
             } else {
                 injectInJointPhase(adminAction, asked, soon, () -> nemesis.isolate(asked, away));
             }
         } else if (moment == Trigger.THEN_CRASH) {
-            injectInJointPhase(adminAction, asked, soon, () -> nemesis.crash(asked, away / 2, chance));
+            injectInJointPhase(adminAction, asked, soon, () -> nemesis.crash(asked, away / 2, draws));
         }
     }
 

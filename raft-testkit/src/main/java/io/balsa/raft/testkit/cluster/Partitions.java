@@ -23,8 +23,8 @@ final class Partitions {
         this.servers = servers;
     }
 
-    Cut begin(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
-        Cut cut = cutOf(scheduled, victim.number(), chance);
+    Cut begin(ScheduledFault scheduled, SimulatedServer victim, Draws draws) {
+        Cut cut = cutOf(scheduled, victim.number(), draws);
         if (scheduled.fault() == Fault.FLAPPING) {
             for (int i = 0; i < FLAPS; i++) {
                 world.in(i * scheduled.lastsNanos() / FLAPS, () -> hold(cut, scheduled.lastsNanos() / FLAPS / 2));
@@ -79,11 +79,11 @@ final class Partitions {
         world.in(nanos, () -> network.heal(cut));
     }
 
-    private Cut cutOf(ScheduledFault scheduled, int victim, Draws chance) {
+    private Cut cutOf(ScheduledFault scheduled, int victim, Draws draws) {
         Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1)::leads);
         int size = servers.size();
-        int[] places = shuffled(size, victim, chance);
-        int smaller = 1 + chance.nextInt(Math.max(1, size / 2));
+        int[] places = shuffled(size, victim, draws);
+        int smaller = 1 + draws.nextInt(Math.max(1, size / 2));
         for (int i = 1; i <= size; i++) {
             for (int j = 1; j <= size; j++) {
                 boolean cuts = switch (scheduled.fault()) {
@@ -95,7 +95,7 @@ final class Partitions {
                                 && places[j] != 0
                                 && places[i] <= size / 2 != places[j] <= size / 2; // the victim is at position 0
                     case RING -> Math.abs(places[i] - places[j]) > 1 && Math.abs(places[i] - places[j]) < size - 1;
-                    case HOLES -> chance.chance(0.3);
+                    case HOLES -> draws.chance(0.3);
                     default -> i == victim || j == victim;
                 };
                 if (cuts && i != j) {
@@ -107,13 +107,13 @@ final class Partitions {
     }
 
     /** Draws a position for every server, counted from 0. The victim's is 0. */
-    private static int[] shuffled(int size, int victim, Draws chance) {
+    private static int[] shuffled(int size, int victim, Draws draws) {
         int[] places = new int[size + 1];
         for (int i = 1; i <= size; i++) {
             places[i] = i - 1;
         }
         for (int i = size; i > 1; i--) {
-            swap(places, i, 1 + chance.nextInt(i));
+            swap(places, i, 1 + draws.nextInt(i));
         }
         for (int i = 1; i <= size; i++) {
             if (places[i] == 0) {

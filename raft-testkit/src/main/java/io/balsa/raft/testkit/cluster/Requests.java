@@ -44,40 +44,40 @@ final class Requests {
     }
 
     /** Returns the requests in the order of sending; empty if none is possible. */
-    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws chance) {
+    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
         ActionKind act = adminAction.act();
         if (act == ActionKind.ILLEGAL) {
-            List<Request> requests = new ArrayList<>(illegal.draw(adminAction, status, chance));
-            if (chance.chance(0.3)) { // two concurrent changes: the second must wait for the first
-                change(ActionKind.SEVERAL, adminAction, status, chance).ifPresent(requests::add);
-                change(ActionKind.PRIORITIZE, adminAction, status, chance).ifPresent(requests::add);
+            List<Request> requests = new ArrayList<>(illegal.draw(adminAction, status, draws));
+            if (draws.chance(0.3)) { // two concurrent changes: the second must wait for the first
+                change(ActionKind.SEVERAL, adminAction, status, draws).ifPresent(requests::add);
+                change(ActionKind.PRIORITIZE, adminAction, status, draws).ifPresent(requests::add);
             }
             return requests;
         }
         return switch (act) {
-            case TRANSFER -> List.of(transfer(status, chance));
-            case SNAPSHOT -> snapshots(chance);
+            case TRANSFER -> List.of(transfer(status, draws));
+            case SNAPSHOT -> snapshots(draws);
             case EXPORT ->
                 List.of(Request.plain(
                         "export its snapshot", node -> node.snapshots().export(new ByteArrayOutputStream())));
             case SWITCH_SETTINGS -> {
-                boolean usual = chance.nextBoolean();
-                switchSettings(usual, chance);
+                boolean usual = draws.nextBoolean();
+                switchSettings(usual, draws);
                 yield List.of();
             }
-            default -> change(act, adminAction, status, chance).map(List::of).orElse(List.of());
+            default -> change(act, adminAction, status, draws).map(List::of).orElse(List.of());
         };
     }
 
-    private static List<Request> snapshots(Draws chance) {
+    private static List<Request> snapshots(Draws draws) {
         Request one = Request.plain("take a snapshot", node -> node.snapshots().trigger());
-        return chance.chance(0.2) ? List.of(one, one) : List.of(one);
+        return draws.chance(0.2) ? List.of(one, one) : List.of(one);
     }
 
-    private void switchSettings(boolean usual, Draws chance) {
-        boolean all = chance.nextBoolean();
+    private void switchSettings(boolean usual, Draws draws) {
+        boolean all = draws.nextBoolean();
         for (SimulatedServer server : servers) {
-            if (all || chance.nextBoolean()) {
+            if (all || draws.nextBoolean()) {
                 server.node().ifPresent(node -> {
                     node.preVote(usual);
                     node.pipelining(usual ? config.pipelining() : ONE_BY_ONE);
@@ -87,30 +87,30 @@ final class Requests {
         }
     }
 
-    private static Request transfer(RaftStatus status, Draws chance) {
+    private static Request transfer(RaftStatus status, Draws draws) {
         Membership membership = status.membership();
         List<NodeId> voters = new ArrayList<>(membership.voters());
         voters.remove(status.identity().node());
-        if (voters.isEmpty() || chance.chance(0.3)) {
+        if (voters.isEmpty() || draws.chance(0.3)) {
             return Request.plain("transfer leadership", node -> node.transferLeadership());
         }
-        long id = voters.get(chance.nextInt(voters.size())).value();
+        long id = voters.get(draws.nextInt(voters.size())).value();
         return Request.plain("transfer leadership to " + id, node -> node.transferLeadership(id));
     }
 
     // --- membership changes ---
 
-    private Optional<Request> change(ActionKind act, AdminAction adminAction, RaftStatus status, Draws chance) {
+    private Optional<Request> change(ActionKind act, AdminAction adminAction, RaftStatus status, Draws draws) {
         TargetMembership intended = new TargetMembership(status.membership());
         List<String> words = new ArrayList<>();
-        int steps = act == ActionKind.SEVERAL ? 2 + chance.nextInt(MOST_STEPS - 1) : 1;
+        int steps = act == ActionKind.SEVERAL ? 2 + draws.nextInt(MOST_STEPS - 1) : 1;
         for (int i = 0; i < steps; i++) {
-            ActionKind step = act == ActionKind.SEVERAL ? oneOfSeveral(chance) : act;
+            ActionKind step = act == ActionKind.SEVERAL ? oneOfSeveral(draws) : act;
             step(
                     step,
                     intended,
                     new Step(adminAction.number() * 10 + i, status.identity().node(), words),
-                    chance);
+                    draws);
         }
         Optional<Membership> target = intended.target();
         if (words.isEmpty() || target.isEmpty() || !canProgressWith(target.get())) {
@@ -118,7 +118,7 @@ final class Requests {
         }
         SortedSet<NodeId> going = new TreeSet<>(status.membership().members().keySet());
         going.removeAll(target.get().members().keySet());
-        boolean checked = chance.nextBoolean() || act == ActionKind.SEVERAL;
+        boolean checked = draws.nextBoolean() || act == ActionKind.SEVERAL;
         long index = status.membershipIndex();
         boolean direct = !checked && intended.change().steps().size() == 1;
         return Optional.of(new Request(
@@ -133,7 +133,7 @@ final class Requests {
                 EnumSet.noneOf(ChangeRefusal.class),
                 true,
                 going,
-                chance.chance(0.4),
+                draws.chance(0.4),
                 act == ActionKind.SEVERAL ? Optional.empty() : Optional.of(intended.change())));
     }
 
@@ -151,7 +151,7 @@ final class Requests {
         return supervisor.integrity().canBecome(target);
     }
 
-    private static ActionKind oneOfSeveral(Draws chance) {
+    private static ActionKind oneOfSeveral(Draws draws) {
         List<ActionKind> acts = List.of(
                 ActionKind.ADD_LEARNER,
                 ActionKind.ADD_VOTER,
@@ -161,40 +161,40 @@ final class Requests {
                 ActionKind.REPLACE,
                 ActionKind.MOVE,
                 ActionKind.PRIORITIZE);
-        return acts.get(chance.nextInt(acts.size()));
+        return acts.get(draws.nextInt(acts.size()));
     }
 
     /** The context that all steps of one change share. */
     private record Step(int place, NodeId asked, List<String> words) {}
 
-    private void step(ActionKind act, TargetMembership intended, Step step, Draws chance) {
+    private void step(ActionKind act, TargetMembership intended, Step step, Draws draws) {
         switch (act) {
-            case ADD_LEARNER, ADD_VOTER -> add(intended, step, act == ActionKind.ADD_VOTER, chance);
+            case ADD_LEARNER, ADD_VOTER -> add(intended, step, act == ActionKind.ADD_VOTER, draws);
             case PROMOTE ->
-                pick(intended.learners(), Optional.empty(), chance).ifPresent(id -> {
+                pick(intended.learners(), Optional.empty(), draws).ifPresent(id -> {
                     intended.promote(id);
                     step.words.add("promote " + id);
                 });
             case DEMOTE ->
-                pick(intended.voters(), Optional.of(step.asked), chance).ifPresent(id -> {
+                pick(intended.voters(), Optional.of(step.asked), draws).ifPresent(id -> {
                     intended.demote(id);
                     step.words.add("demote " + id);
                 });
-            case REMOVE -> remove(intended, step, chance);
+            case REMOVE -> remove(intended, step, draws);
             case REPLACE -> {
-                if (add(intended, step, true, chance)) {
-                    remove(intended, step, chance);
+                if (add(intended, step, true, draws)) {
+                    remove(intended, step, draws);
                 }
             }
             case MOVE ->
-                pick(intended.members().keySet(), Optional.empty(), chance).ifPresent(id -> {
+                pick(intended.members().keySet(), Optional.empty(), draws).ifPresent(id -> {
                     String address = SimulatedNetwork.address((int) id.value(), step.place);
                     intended.alter(intended.member(id).withAddress(address));
                     step.words.add("move " + id + " to " + address);
                 });
             case PRIORITIZE ->
-                pick(intended.members().keySet(), Optional.empty(), chance).ifPresent(id -> {
-                    int priority = chance.nextInt(3);
+                pick(intended.members().keySet(), Optional.empty(), draws).ifPresent(id -> {
+                    int priority = draws.nextInt(3);
                     intended.alter(intended.member(id).withPriority(priority));
                     step.words.add("give " + id + " priority " + priority);
                 });
@@ -202,7 +202,7 @@ final class Requests {
         }
     }
 
-    private boolean add(TargetMembership intended, Step step, boolean voter, Draws chance) {
+    private boolean add(TargetMembership intended, Step step, boolean voter, Draws draws) {
         List<SimulatedServer> others = new ArrayList<>(servers);
         others.removeIf(server -> intended.members().containsKey(server.id())
                 || supervisor.integrity().hasUnrepairedLoss(server)
@@ -210,26 +210,26 @@ final class Requests {
         if (others.isEmpty()) {
             return false;
         }
-        SimulatedServer server = others.get(chance.nextInt(others.size()));
+        SimulatedServer server = others.get(draws.nextInt(others.size()));
         String address = SimulatedNetwork.address(server.number(), step.place);
         intended.add(new Member(server.id(), address), voter);
         step.words.add("add " + server.id() + (voter ? " as a voter" : " as a learner"));
         return true;
     }
 
-    private static void remove(TargetMembership intended, Step step, Draws chance) {
-        pick(intended.members().keySet(), Optional.of(step.asked), chance).ifPresent(id -> {
+    private static void remove(TargetMembership intended, Step step, Draws draws) {
+        pick(intended.members().keySet(), Optional.of(step.asked), draws).ifPresent(id -> {
             intended.remove(id);
             step.words.add("remove " + id);
         });
     }
 
     /** Picks a candidate at random, with a bias towards the preferred one. */
-    private static Optional<NodeId> pick(Collection<NodeId> among, Optional<NodeId> preferred, Draws chance) {
+    private static Optional<NodeId> pick(Collection<NodeId> among, Optional<NodeId> preferred, Draws draws) {
         List<NodeId> all = new ArrayList<>(among);
-        if (preferred.isPresent() && chance.chance(0.3) && all.contains(preferred.get())) {
+        if (preferred.isPresent() && draws.chance(0.3) && all.contains(preferred.get())) {
             return preferred;
         }
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(chance.nextInt(all.size())));
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(draws.nextInt(all.size())));
     }
 }

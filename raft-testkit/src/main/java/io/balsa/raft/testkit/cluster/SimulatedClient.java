@@ -80,12 +80,12 @@ final class SimulatedClient {
     }
 
     /** Floods this server with requests, in addition to the regular steps. */
-    void flood(SimulatedServer server, Draws chance) {
+    void flood(SimulatedServer server, Draws draws) {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (!stopped && node.isPresent() && machine.isPresent()) {
             long stepNumber = FLOOD_STEPS + ++floods;
-            workload.flood(new Call(number, stepNumber, chance, node.get(), machine.get(), world::nowNanos, () -> {}));
+            workload.flood(new Call(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {}));
         }
     }
 
@@ -104,8 +104,8 @@ final class SimulatedClient {
             finishStep(stepNumber);
             return;
         }
-        Draws chance = new Draws(step.chance());
-        SimulatedServer server = serverFor(step, chance);
+        Draws draws = new Draws(step.chance());
+        SimulatedServer server = serverFor(step, draws);
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (node.isEmpty() || machine.isEmpty()) {
@@ -117,16 +117,16 @@ final class SimulatedClient {
         Unanswered question = new Unanswered(server, node.get());
         unanswered.removeIf(earlier -> !earlier.isDue());
         unanswered.add(question);
-        workload.operate(new Call(number, stepNumber, chance, node.get(), machine.get(), world::nowNanos, () -> {
+        workload.operate(new Call(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {
             unanswered.remove(question);
             finishStep(stepNumber);
         }));
     }
 
     /** Picks the server for a step: often one that considers itself leader, although it may be deposed. */
-    private SimulatedServer serverFor(ClientStep step, Draws chance) {
+    private SimulatedServer serverFor(ClientStep step, Draws draws) {
         int drawn = step.server() - 1;
-        if (chance.nextBoolean()) {
+        if (draws.nextBoolean()) {
             for (int i = 0; i < asked.size(); i++) {
                 SimulatedServer server = asked.get((drawn + i) % asked.size());
                 if (server.leads()) {

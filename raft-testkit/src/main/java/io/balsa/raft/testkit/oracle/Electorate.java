@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 /**
  * The voters of a membership, each paired with the store from which its vote counts.
  *
- * <p>A lost store still counts for what it held when it was lost. Its server has forgotten that data, but servers that
- * know this membership no longer count its vote, so it cannot help elect a leader that lacks the data. If the
- * membership records no store id, the current store counts.
+ * <p>A wiped store still counts towards a quorum for the entries that it held. This is safe because servers with this
+ * membership ignore votes from the replacement store, which therefore cannot help elect a leader that lacks those
+ * entries. If the membership records no store id, the current store counts.
  */
 final class Electorate {
 

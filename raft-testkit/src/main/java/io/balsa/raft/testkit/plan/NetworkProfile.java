@@ -32,18 +32,18 @@ public record NetworkProfile(
     private static final long STALEST_NANOS = 60_000_000_000L;
 
     /** Draws the fate of one message. */
-    Fate fate(Draws chance) {
-        if (chance.chance(loss)) {
+    Fate fate(Draws draws) {
+        if (draws.chance(loss)) {
             return Fate.LOST;
         }
-        long delay = chance.chance(lateness)
-                ? chance.between(mostDelayNanos, Math.max(mostDelayNanos, LATEST_NANOS))
-                : chance.between(leastDelayNanos, mostDelayNanos);
-        if (chance.chance(duplication)) {
-            return new Fate(false, delay, chance.between(leastDelayNanos, 4 * mostDelayNanos));
+        long delay = draws.chance(lateness)
+                ? draws.between(mostDelayNanos, Math.max(mostDelayNanos, LATEST_NANOS))
+                : draws.between(leastDelayNanos, mostDelayNanos);
+        if (draws.chance(duplication)) {
+            return new Fate(false, delay, draws.between(leastDelayNanos, 4 * mostDelayNanos));
         }
-        if (chance.chance(staleness)) {
-            return new Fate(false, delay, chance.between(mostDelayNanos, STALEST_NANOS));
+        if (draws.chance(staleness)) {
+            return new Fate(false, delay, draws.between(mostDelayNanos, STALEST_NANOS));
         }
         return Fate.arrives(delay);
     }

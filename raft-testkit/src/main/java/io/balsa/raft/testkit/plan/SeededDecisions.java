@@ -76,7 +76,7 @@ public final class SeededDecisions implements Decisions {
         List<ActionKind> acts = new ArrayList<>(plan.operatorProfile().acts());
         Draws draws = Draws.stream(plan.seed(), "operator");
         long mean = plan.operatorProfile().actionIntervalNanos();
-        // when only some servers have received it
+        // short, so that the triggered fault hits while only some servers have the change
         long within = 3 * plan.networkProfile().mostDelayNanos() + SECOND / 100;
         long at = draws.between(SECOND, 2 * SECOND + mean);
         while (at < plan.timing().chaosNanos() && !acts.isEmpty()) {
@@ -108,11 +108,11 @@ public final class SeededDecisions implements Decisions {
 
     @Override
     public ClientStep step(int client, long number) {
-        Draws chance = Draws.of(plan.seed(), STEPS, client, number);
-        long pause = chance.between(1, 2 * plan.timing().clientPauseNanos());
-        int among = chance.chance(0.8)
+        Draws draws = Draws.of(plan.seed(), STEPS, client, number);
+        long pause = draws.between(1, 2 * plan.timing().clientPauseNanos());
+        int serverCount = draws.chance(0.8)
                 ? plan.initialMembership().members().size()
                 : plan.size(); // few requests go to non-members
-        return new ClientStep(pause, 1 + chance.nextInt(among), chance.nextLong());
+        return new ClientStep(pause, 1 + draws.nextInt(serverCount), draws.nextLong());
     }
 }

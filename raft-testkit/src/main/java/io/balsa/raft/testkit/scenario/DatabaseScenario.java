@@ -25,8 +25,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What {@code ClusterRun} cannot do to a database, because its oracle rules it out. A database that does not belong to the log is
- * refused unchanged (P3). A divergence survives restarts until a rebuild removes it, even from the local snapshot (P4).
+ * Tests the database faults that {@code ClusterRun} cannot inject, because its oracle would report them as violations.
+ * A database that does not belong to the log is refused unchanged (P3). A divergence survives restarts until a rebuild
+ * removes it, even from the local snapshot (P4).
  */
 public final class DatabaseScenario {
 
@@ -120,7 +121,7 @@ public final class DatabaseScenario {
             cluster.finish(cluster.get(id).node().snapshots().trigger()).join();
         }
 
-        cluster.network().endFaults(); // only the next checkpoint makes up for a lost hash report, and none follows
+        cluster.network().endFaults(); // a lost hash report is only replaced at the next checkpoint, and there is none
         restartBeforeReport(victim);
         cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.pass(10 * LifecycleCluster.SECOND);

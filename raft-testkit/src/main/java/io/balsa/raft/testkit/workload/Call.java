@@ -10,14 +10,14 @@ import java.util.function.LongSupplier;
  *
  * @param client the client's number, from 1
  * @param number the number of the step
- * @param chance the source of its random choices
+ * @param draws the source of its random choices
  * @param node the node that it calls
  * @param machine that node's state machine; may be read only on the node's apply thread
  * @param clock the virtual time
  * @param done called when the operation completes, with any outcome
  */
 public record Call(
-        int client, long number, Draws chance, RaftNode node, StateMachine machine, LongSupplier clock, Runnable done) {
+        int client, long number, Draws draws, RaftNode node, StateMachine machine, LongSupplier clock, Runnable done) {
 
     /** The virtual time, in nanoseconds. */
     long nowNanos() {
@@ -26,6 +26,6 @@ public record Call(
 
     /** Returns a copy whose completion is ignored. */
     Call without() {
-        return new Call(client, number, chance, node, machine, clock, () -> {});
+        return new Call(client, number, draws, node, machine, clock, () -> {});
     }
 }

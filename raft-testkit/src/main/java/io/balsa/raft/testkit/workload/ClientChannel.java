@@ -112,9 +112,9 @@ final class ClientChannel implements SessionChannel {
 
     /** Abandons requests that have been pending for long, and occasionally recent ones. */
     void abandonSlowRequests(Call call) {
-        Draws chance = call.chance();
+        Draws draws = call.draws();
         for (Attempt attempt : List.copyOf(attempts)) {
-            if (clock.getAsLong() - attempt.nanos > PATIENCE_NANOS || chance.chance(0.3)) {
+            if (clock.getAsLong() - attempt.nanos > PATIENCE_NANOS || draws.chance(0.3)) {
                 giveUp(attempt);
             }
         }
@@ -126,7 +126,7 @@ final class ClientChannel implements SessionChannel {
     }
 
     /** Picks one of the recently executed commands. */
-    Optional<Answered> anyAnswered(Draws chance) {
-        return answered.isEmpty() ? Optional.empty() : Optional.of(answered.get(chance.nextInt(answered.size())));
+    Optional<Answered> anyAnswered(Draws draws) {
+        return answered.isEmpty() ? Optional.empty() : Optional.of(answered.get(draws.nextInt(answered.size())));
     }
 }

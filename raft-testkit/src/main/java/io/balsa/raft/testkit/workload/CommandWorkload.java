@@ -163,10 +163,10 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     @Override
     public void operate(Call call) {
-        if (call.chance().chance(0.02)) {
+        if (call.draws().chance(0.02)) {
             burst(call);
         }
-        int what = call.chance().nextInt(20);
+        int what = call.draws().nextInt(20);
         if (what < 11) {
             propose(call);
         } else {
@@ -176,23 +176,23 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     @Override
     public void flood(Call call) {
-        for (int i = 40 + call.chance().nextInt(120); i > 0; i--) {
+        for (int i = 40 + call.draws().nextInt(120); i > 0; i--) {
             propose(call.without());
         }
     }
 
     /** Proposes many commands at once without waiting for their results. */
     private void burst(Call call) {
-        int size = 5 + call.chance().nextInt(20);
+        int size = 5 + call.draws().nextInt(20);
         for (int i = 0; i < size; i++) {
             propose(call.without());
         }
     }
 
-    private byte[] draw(Draws chance) {
+    private byte[] draw(Draws draws) {
         byte[] command;
         try {
-            command = application.commands().apply(chance);
+            command = application.commands().apply(draws);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.OPTION, ".commands(...) threw " + e).because(e);
         }
@@ -210,7 +210,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private byte[] drawValid(Call call) {
         for (int i = 0; i < MAX_DRAWS; i++) {
-            byte[] command = draw(call.chance());
+            byte[] command = draw(call.draws());
             if (checked(call.machine()).accepts(command)) {
                 return command;
             }
@@ -238,7 +238,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private void read(Call call, ReadPolicy policy) {
         CheckedMachine<M> machine = checked(call.machine());
-        Function<M, Object> query = drawQuery(call.chance());
+        Function<M, Object> query = drawQuery(call.draws());
         boolean isLocal = policy == ReadPolicy.LOCAL;
         boolean leads = call.node().status().isLeader();
         long begun = ledger.begin();
@@ -281,12 +281,12 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    private Function<M, Object> drawQuery(Draws chance) {
+    private Function<M, Object> drawQuery(Draws draws) {
         return application
                 .queries()
                 .<Function<M, Object>>map(queries -> {
                     try {
-                        return Objects.requireNonNull(queries.apply(chance), "the query is null");
+                        return Objects.requireNonNull(queries.apply(draws), "the query is null");
                     } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                         throw UserFault.of(Kind.OPTION, ".queries(...) threw " + e)
                                 .because(e);

@@ -133,21 +133,21 @@ public final class RegisterWorkload implements Workload {
     @Override
     public void operate(Call call) {
         clock = call.clock();
-        Draws chance = call.chance();
+        Draws draws = call.draws();
         if (sessionPercent > 0 && sessionOf(call).take(call)) {
             return;
         }
         FailedRead failed = failedReads.get(call.client());
-        if (failed != null && chance.chance(0.7)) {
+        if (failed != null && draws.chance(0.7)) {
             read(call, failed.key);
             return;
         }
-        String key = "k" + chance.nextInt(KEYS);
-        String value = "c" + call.client() + "." + call.number() + padding(chance);
-        if (chance.chance(0.02)) {
-            burst(call, chance);
+        String key = "k" + draws.nextInt(KEYS);
+        String value = "c" + call.client() + "." + call.number() + padding(draws);
+        if (draws.chance(0.02)) {
+            burst(call, draws);
         }
-        switch (chance.nextInt(20)) {
+        switch (draws.nextInt(20)) {
             case 0, 1, 2, 3, 4, 5 -> put(call, key, value);
             case 6 -> delete(call, key);
             case 7, 8, 9, 10 -> {
@@ -156,7 +156,7 @@ public final class RegisterWorkload implements Workload {
             }
             case 11 -> readLocally(call, key);
             case 12 -> readOwnWrites(call, key);
-            case 13 -> await(call, chance);
+            case 13 -> await(call, draws);
             default -> read(call, key);
         }
     }
@@ -172,27 +172,27 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** Most values are short; some fill a whole message if the message limit is small. */
-    private String padding(Draws chance) {
-        return chance.chance(largeShare) ? "-".repeat(LARGE / 2 + chance.nextInt(LARGE / 2)) : "";
+    private String padding(Draws draws) {
+        return draws.chance(largeShare) ? "-".repeat(LARGE / 2 + draws.nextInt(LARGE / 2)) : "";
     }
 
     /** Sends many writes at once without waiting for their results. */
-    private void burst(Call call, Draws chance) {
+    private void burst(Call call, Draws draws) {
         write(
                 call,
-                chance,
-                (5 + chance.nextInt(20)) * (chance.chance(0.2) ? 4 : 1)); // more than a snapshot covers, at times
+                draws,
+                (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1)); // more than a snapshot covers, at times
     }
 
     @Override
     public void flood(Call call) {
-        write(call, call.chance(), 40 + call.chance().nextInt(120));
+        write(call, call.draws(), 40 + call.draws().nextInt(120));
     }
 
-    private void write(Call call, Draws chance, int size) {
+    private void write(Call call, Draws draws, int size) {
         for (int i = 0; i < size; i++) {
-            String key = "k" + chance.nextInt(KEYS);
-            String value = "c" + call.client() + "." + call.number() + "." + i + padding(chance);
+            String key = "k" + draws.nextInt(KEYS);
+            String value = "c" + call.client() + "." + call.number() + "." + i + padding(draws);
             put(call.without(), key, value);
         }
     }
@@ -218,7 +218,7 @@ public final class RegisterWorkload implements Workload {
         history.isCommand(id, command);
         PendingCommand asked = new PendingCommand(call.client(), key, value, command, ledger.propose(command), id);
         if (sessionPercent > 0
-                && call.chance().nextInt(100) < sessionPercent
+                && call.draws().nextInt(100) < sessionPercent
                 && sessionOf(call).isOpen()) {
             sessionOf(call).propose(asked, call);
             return;
@@ -276,7 +276,7 @@ public final class RegisterWorkload implements Workload {
         long term = call.node().status().term();
         long id = history.get(call.client(), key, call.nowNanos());
         // Without leases, a lease read is served like any linearizable read.
-        ReadPolicy policy = call.chance().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
+        ReadPolicy policy = call.draws().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
         var unused = query(call, policy, 0, key).handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireAnswer(failure);
@@ -304,7 +304,7 @@ public final class RegisterWorkload implements Workload {
     private CompletableFuture<Seen> query(Call call, ReadPolicy policy, long minIndex, String key) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         Supplier<Seen> see = () -> new Seen(machine.machine().get(key), machine.lastIndex());
-        if (!call.chance().chance(THROWING_QUERIES)) {
+        if (!call.draws().chance(THROWING_QUERIES)) {
             return call.node().read(policy, minIndex, see);
         }
         Supplier<Seen> throwing = () -> {
@@ -347,9 +347,9 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** Waits until a server has applied the client's own writes, or everything that any client has seen. */
-    private void await(Call call, Draws chance) {
+    private void await(Call call, Draws draws) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
-        boolean own = chance.nextBoolean();
+        boolean own = draws.nextBoolean();
         long least = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.begin();
         CompletableFuture<?> waiting =
                 own ? call.node().awaitApplied(least) : call.node().barrier();

@@ -71,7 +71,7 @@ final class SessionClient {
      * @return whether the step was used
      */
     boolean take(Call call) {
-        Draws chance = call.chance();
+        Draws draws = call.draws();
         opening.ifPresent(line -> line.abandonSlowRequests(call));
         held.ifPresent(current -> current.line.moveTo(call));
         held.ifPresent(current -> current.line.abandonSlowRequests(call));
@@ -79,13 +79,13 @@ final class SessionClient {
             return opening.isEmpty() && open(call);
         }
         Held current = held.get();
-        if (chance.chance(0.1)) {
+        if (draws.chance(0.1)) {
             repeat(current, call);
         }
-        if (chance.chance(0.03)) {
+        if (draws.chance(0.03)) {
             reuseNumber(current, call);
         }
-        if (chance.chance(0.03)) {
+        if (draws.chance(0.03)) {
             die(current, call);
             return false;
         }
@@ -105,20 +105,20 @@ final class SessionClient {
     }
 
     private boolean maintainSession(Held current, Call call) {
-        Draws chance = call.chance();
-        if (!current.open.isEmpty() && chance.chance(0.7)) {
+        Draws draws = call.draws();
+        if (!current.open.isEmpty() && draws.chance(0.7)) {
             List<Long> numbers = List.copyOf(current.open.keySet());
-            long sequence = numbers.get(chance.nextInt(numbers.size()));
+            long sequence = numbers.get(draws.nextInt(numbers.size()));
             PendingCommand asked = current.asked(sequence);
             ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(asked.command()));
             await(current, sequence, current.session.resolve(sequence), call);
             return true;
         }
-        if (chance.chance(0.03)) {
+        if (draws.chance(0.03)) {
             settle(current, current.session.keepAlive(), call);
             return true;
         }
-        if (chance.chance(0.01)) {
+        if (draws.chance(0.01)) {
             leave(current);
             settle(current, current.session.end(), call);
             return true;
@@ -127,12 +127,12 @@ final class SessionClient {
     }
 
     private boolean open(Call call) {
-        Draws chance = call.chance();
+        Draws draws = call.draws();
         ClientChannel line = new ClientChannel(ledger, call);
         opening = Optional.of(line);
         // Some sessions are short enough to expire while their client is waiting.
-        long entries = chance.chance(0.4) ? chance.logUniform(5, 100) : chance.logUniform(500, 100_000);
-        int attempts = chance.nextBoolean() ? 1 : 2 + chance.nextInt(3);
+        long entries = draws.chance(0.4) ? draws.logUniform(5, 100) : draws.logUniform(500, 100_000);
+        int attempts = draws.nextBoolean() ? 1 : 2 + draws.nextInt(3);
         var unused = RaftSession.open(line, entries, atOnce(attempts))
                 .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.check(() -> {
                     opening = Optional.empty();
@@ -160,7 +160,7 @@ final class SessionClient {
     void propose(PendingCommand asked, Call call) {
         Held current = held.orElseThrow();
         watch.onProposed(asked.command());
-        boolean waits = !call.chance().chance(0.1);
+        boolean waits = !call.draws().chance(0.1);
         long sequence = current.session.nextSequence();
         current.open.put(sequence, asked);
         await(current, sequence, current.session.propose(asked.command().clone()), waits ? call : call.without());
@@ -230,14 +230,14 @@ final class SessionClient {
     /** Sends a completed request again. */
     private void repeat(Held current, Call call) {
         current.line
-                .anyAnswered(call.chance())
+                .anyAnswered(call.draws())
                 .ifPresent(earlier ->
                         ask(call, earlier.request(), again -> SessionWatch.requireRepetition(earlier.answer(), again)));
     }
 
     /** Sends a different command with a used sequence number. */
     private void reuseNumber(Held current, Call call) {
-        current.line.anyAnswered(call.chance()).ifPresent(earlier -> {
+        current.line.anyAnswered(call.draws()).ifPresent(earlier -> {
             long sequence = earlier.sequence();
             byte[] request = new SessionRequest.Command(
                             current.session.id(), sequence, 0, SessionWatch.forbiddenCommand())

@@ -36,7 +36,7 @@ class TransportConformanceTest {
         }
     }
 
-    /** Loses negative groups, misstates its limit, throws on bad addresses and does not advertise. */
+    /** Drops frames with a negative group id, misstates its limit, throws on bad addresses and does not advertise. */
     private record Faulty(Transport delegate) implements Transport {
 
         @Override

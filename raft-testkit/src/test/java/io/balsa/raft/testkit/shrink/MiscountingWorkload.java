@@ -52,7 +52,7 @@ final class MiscountingWorkload implements Workload {
     public void operate(Call call) {
         Counting machine = (Counting) call.machine();
         long begun = ledger.begin();
-        if (call.chance().nextBoolean()) {
+        if (call.draws().nextBoolean()) {
             var unused = call.node()
                     .read(ReadPolicy.LINEARIZABLE, () -> machine.lastIndex)
                     .whenComplete((Long index, @Nullable Throwable failure) -> {

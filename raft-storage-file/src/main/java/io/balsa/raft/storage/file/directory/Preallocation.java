@@ -42,7 +42,10 @@ public final class Preallocation {
         return reserve(segmentBytes) / 16;
     }
 
-    /** Whether a node accepts such entries although its disk is full. A new leader must commit one before it serves reads. */
+    /**
+     * Whether a node accepts this run even on a full disk. That holds for no-op and membership entries; a new leader
+     * must commit an entry before it serves reads.
+     */
     public static boolean mayUseElectionReserve(EntryRun run) {
         return run.kind() == EntryKind.NO_OP || run.kind() == EntryKind.MEMBERSHIP;
     }
