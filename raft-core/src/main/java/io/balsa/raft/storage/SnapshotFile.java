@@ -104,7 +104,7 @@ public final class SnapshotFile {
         return hasher.finish(name);
     }
 
-    // An unchecked exception would count as the storage's and stop the node.
+    // Wraps unchecked exceptions, which the node would treat as a storage failure and stop on.
     private InputStream open() throws IOException {
         try {
             return content.open();

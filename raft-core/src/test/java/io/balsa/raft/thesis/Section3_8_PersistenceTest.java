@@ -46,7 +46,7 @@ class Section3_8_PersistenceTest {
     }
 
     @ParameterizedTest
-    @MethodSource("whatIsAnsweredByAPromise")
+    @MethodSource("requestsThatNeedAWrite")
     @DisplayName("persists its term, vote and log before it answers votes and entries")
     void answersWhenPersisted(Message request) {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);

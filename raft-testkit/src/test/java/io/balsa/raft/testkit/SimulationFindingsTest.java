@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A simulation finds a state machine that")
 class SimulationFindingsTest {
 
-    /** Computes the result of a command in an instance. Both are counted from 1. */
+    /** Computes the result of the n-th command in the m-th state machine instance; both numbers start at 1. */
     @FunctionalInterface
     private interface Behaviour {
         String answer(int instance, int command);
@@ -213,7 +213,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("returns mutable state from a query")
     void leakingQuery() {
-        Simulation<Hoarding> simulation = Simulation.of(Hoarding::new).seeds(1, 1);
+        Simulation<ExposedList> simulation = Simulation.of(ExposedList::new).seeds(1, 1);
 
         simulation.queries(random -> machine -> List.copyOf(machine.held)).run().assertPassed();
         SimulationFailure failure = found(simulation.queries(random -> machine -> machine.held));
@@ -222,7 +222,7 @@ class SimulationFindingsTest {
         assertThat(failure.message()).contains("return a copy");
     }
 
-    private static final class Hoarding implements StateMachine {
+    private static final class ExposedList implements StateMachine {
 
         private final List<Long> held = new ArrayList<>();
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 final class SweepCommand implements Callable<Integer> {
 
     /** The bound on a random first seed, which keeps it short enough to copy. */
-    private static final long STARTS = 1L << 40;
+    private static final long MAX_FIRST_SEED = 1L << 40;
 
     @Option(names = "--from", paramLabel = "SEED", description = "The first seed. Default: random, and printed.")
     private Optional<Long> from = Optional.empty();
@@ -63,7 +63,7 @@ final class SweepCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        long first = from.orElseGet(() -> Math.floorMod(new SecureRandom().nextLong(), STARTS));
+        long first = from.orElseGet(() -> Math.floorMod(new SecureRandom().nextLong(), MAX_FIRST_SEED));
         Sweep.Request request = new Sweep.Request(
                 first,
                 count,

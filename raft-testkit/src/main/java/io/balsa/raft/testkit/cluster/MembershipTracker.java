@@ -33,15 +33,15 @@ import java.util.function.Supplier;
 final class MembershipTracker {
 
     /** A membership and its log index. */
-    record Placed(long index, Membership membership) {}
+    record IndexedMembership(long index, Membership membership) {}
 
-    private record Written(long number, Placed inEffect, long lastIndex) {}
+    private record Written(long number, IndexedMembership inEffect, long lastIndex) {}
 
     /** The memberships in one server's log. */
     private static final class Log {
         private final NavigableMap<Long, Membership> memberships = new TreeMap<>();
         private final Deque<Written> unsynced = new ArrayDeque<>();
-        private Optional<Placed> durable = Optional.empty();
+        private Optional<IndexedMembership> durable = Optional.empty();
         private boolean hasEntries;
     }
 
@@ -88,9 +88,9 @@ final class MembershipTracker {
         logs.remove(id);
     }
 
-    private static Optional<Placed> last(Log log) {
+    private static Optional<IndexedMembership> last(Log log) {
         return Optional.ofNullable(log.memberships.lastEntry())
-                .map(entry -> new Placed(entry.getKey(), entry.getValue()));
+                .map(entry -> new IndexedMembership(entry.getKey(), entry.getValue()));
     }
 
     /** Called when a server's core has produced a Ready. */
@@ -248,17 +248,17 @@ final class MembershipTracker {
     }
 
     /**
-     * Whether every possible candidate has this server's store id in a membership committed on its disk. If so, a
-     * second vote that the server casts after losing its disk cannot elect a leader.
+     * Whether every possible candidate has durably stored a committed membership that records this server's store id.
+     * If so, a second vote that the server casts after losing its disk cannot elect a leader.
      */
     boolean isKnownToAll(NodeId id) {
         for (var entry : logs.entrySet()) {
-            Optional<Placed> durable = entry.getValue().durable;
-            boolean asks = !entry.getKey().equals(id)
+            Optional<IndexedMembership> durable = entry.getValue().durable;
+            boolean mayRequestItsVote = !entry.getKey().equals(id)
                     && durable.isPresent()
                     && durable.get().membership.isVoter(entry.getKey())
                     && durable.get().membership.isVoter(id);
-            if (asks
+            if (mayRequestItsVote
                     && (durable.get().membership.storeOf(id) == 0
                             || !durable.get().membership.equals(committed.get(durable.get().index)))) {
                 return false;

@@ -173,12 +173,12 @@ final class CrashChecks {
 
     /** Crashes in the middle of the scenario, and again during recovery. */
     private static boolean crashInOpening(StorageFixture fixture, int operation, int seed) {
-        LogScenario incarnation = new LogScenario((ledger, opened, found) -> {
+        LogScenario scenario = new LogScenario((ledger, opened, found) -> {
             syncedEntriesSurvive(ledger, opened, found);
             syncedTermAndVoteSurvive(ledger, opened, found);
             unsyncedRunsAreWholeOrNotThere(ledger, opened, found);
         });
-        incarnation.steps(fixture).subList(0, BEFORE_SECOND_SYNC_OF_TERM_3).forEach(Runnable::run);
+        scenario.steps(fixture).subList(0, BEFORE_SECOND_SYNC_OF_TERM_3).forEach(Runnable::run);
         fixture.crash(seed);
         fixture.store().crashAt(operation);
         try {
@@ -192,7 +192,7 @@ final class CrashChecks {
         fixture.crash(seed + 1L);
         Crashes.judge(
                 fixture,
-                incarnation,
+                scenario,
                 "When the power goes off at operation " + operation + " of an opening, seed " + seed);
         return hit;
     }

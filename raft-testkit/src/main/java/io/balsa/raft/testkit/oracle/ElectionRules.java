@@ -182,7 +182,10 @@ final class ElectionRules {
                 && latest - latestDeadlineNanos > 0) {
             latestDeadlineNanos = latest; // its wait may have expired, and it keeps waiting
         }
-        if (core.role() == RaftRole.FOLLOWER && timeIsKnown && view.readsAsked.isEmpty() && !core.isQuiescent()) {
+        if (core.role() == RaftRole.FOLLOWER
+                && timeIsKnown
+                && view.commitIndexAtRequest.isEmpty()
+                && !core.isQuiescent()) {
             checkTimer(core, message, granted);
         }
     }

@@ -26,7 +26,7 @@ final class ReadAnswers {
     }
 
     void onAsked(ServerView view, Input.ReadRequested read) {
-        view.readsAsked.put(read.read(), committedLog.size());
+        view.commitIndexAtRequest.put(read.read(), committedLog.size());
     }
 
     void onReady(ServerView view, Ready ready) {
@@ -39,7 +39,7 @@ final class ReadAnswers {
             } else if (notice instanceof Notice.LeaseReady read) {
                 onLeased(view, ready, read);
             } else if (notice instanceof Notice.ReadFailed read) {
-                view.readsAsked.remove(read.read());
+                view.commitIndexAtRequest.remove(read.read());
             }
         }
         for (Message message : ready.messages()) {
@@ -56,7 +56,7 @@ final class ReadAnswers {
         if (clocksAreWithinBounds) {
             requireCurrent("R3", view, read.read(), read.index());
         } else {
-            view.readsAsked.remove(read.read());
+            view.commitIndexAtRequest.remove(read.read());
         }
         if (view.leaseTerm != view.ledTerm || read.untilNanos() - view.leaseUntilNanos > 0) {
             view.leaseUntilNanos = read.untilNanos();
@@ -69,7 +69,7 @@ final class ReadAnswers {
     }
 
     private static void requireCurrent(String invariant, ServerView view, long number, long index) {
-        Long asked = view.readsAsked.remove(number);
+        Long asked = view.commitIndexAtRequest.remove(number);
         if (asked == null || index < asked) {
             throw new Violation(
                     invariant,

@@ -63,7 +63,8 @@ final class ServerView {
     Optional<ElectionRules> elections = Optional.empty(); // of the current incarnation
     Optional<ReadRules> reads = Optional.empty(); // of the current incarnation
     final Set<Long> forwardedReads = new HashSet<>(); // ids used by earlier incarnations
-    final Map<Long, Long> readsAsked = new HashMap<>(); // by read: the highest commit index when it was requested
+    final Map<Long, Long> commitIndexAtRequest =
+            new HashMap<>(); // by read: the highest commit index when it was requested
     private final Map<Long, StoreView> lostStores = new HashMap<>(); // by store id; never iterated
     private StoreView store;
     HardState state = HardState.INITIAL;
@@ -237,7 +238,7 @@ final class ServerView {
         elections = Optional.empty();
         reads.ifPresent(ReadRules::end);
         reads = Optional.empty();
-        readsAsked.clear();
+        commitIndexAtRequest.clear();
         windows.clear();
         transfers.clear();
         claims.clear();

@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /**
  * A run with its external decisions listed explicitly. The seed still draws the client steps of the liveness phase, and
- * the fates of unlisted messages.
+ * the fate (loss, delay or duplication) of each unlisted message.
  *
  * @param expects the invariant that it violates, or once did; empty if none
  * @param plan the options
