@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,8 +37,8 @@ final class Placement {
 
     private final Map<Integer, Members> groups;
     private final Set<Long> emptied;
-    private final SortedMap<Integer, SortedSet<Long>> planned = new TreeMap<>();
-    private final SortedMap<Long, SortedSet<Integer>> byHost = new TreeMap<>();
+    private final Map<Integer, SortedSet<Long>> planned = new TreeMap<>();
+    private final Map<Long, SortedSet<Integer>> byHost = new TreeMap<>();
     private final Comparator<Long> byLoad = Comparator.comparingInt(this::load);
 
     /**
