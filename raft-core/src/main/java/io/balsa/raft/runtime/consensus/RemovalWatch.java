@@ -185,6 +185,10 @@ public final class RemovalWatch {
 
     /** While a leader sends to this replica, it may be adding it again, and a follower may not know that yet. */
     private boolean isReportedRemoved(Check running) {
+        if (core.leader().isEmpty() && isJoining()) { // it does not know which seed leads, so all must agree
+            return core.membership().members().keySet().stream()
+                    .allMatch(seed -> core.isObsoleteBy(running.removedAt.getOrDefault(seed, 0L)));
+        }
         return core.leader().isPresent()
                 ? core.isObsoleteBy(running.removedAt.getOrDefault(core.leader().get(), 0L))
                 : running.removedAt.values().stream().anyMatch(core::isObsoleteBy);

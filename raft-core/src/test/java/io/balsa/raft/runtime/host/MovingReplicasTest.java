@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("When replicas move between hosts")
@@ -83,7 +84,7 @@ class MovingReplicasTest {
         }
     }
 
-    @Test
+    @RepeatedTest(10) // whether a follower replies before the leader varies
     @DisplayName("an empty replica is not deleted while the group has it as a member, but one that was never added is")
     void emptyReplica() {
         hosts.startThree(2);
