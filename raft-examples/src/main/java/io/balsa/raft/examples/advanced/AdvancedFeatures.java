@@ -3,7 +3,6 @@ package io.balsa.raft.examples.advanced;
 import static io.balsa.raft.examples.cluster.Cluster.until;
 
 import io.balsa.raft.Applied;
-import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
@@ -11,8 +10,8 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionRetry;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.event.EventLevel;
@@ -175,18 +174,13 @@ final class AdvancedFeatures {
                 leaving + " was removed; voters: " + left.voters().size());
     }
 
-    /** The leader changes the membership itself just then: it notes which disk server 4 votes from. So it may have to be asked again. */
+    /** Unlike {@code remove}, {@code ensure} waits for a leader that has just been elected, or is committing another change. */
     private Membership remove(NodeId id) throws InterruptedException, ExecutionException {
-        while (true) {
-            try {
-                return cluster.leader().node().membership().remove(id.value()).get();
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof ChangeRefusedException refused)
-                        || refused.reason() != ChangeRefusal.CHANGE_IN_PROGRESS) {
-                    throw e;
-                }
-            }
-        }
+        return cluster.leader()
+                .node()
+                .membership()
+                .ensure(MembershipChange.begin().remove(id))
+                .get();
     }
 
     /** The first answer is lost on its way, so the client asks again. Without a session that would count twice. */

@@ -173,7 +173,8 @@ class KvApiTest {
         assertThat(text(send("GET", "/stats")))
                 .isEqualTo("{\"id\":1,\"cluster\":\"test\",\"historyId\":null,"
                         + "\"role\":\"pre_candidate\",\"term\":4,\"leaderId\":null,\"leaderAddress\":null,"
-                        + "\"commitIndex\":0,\"appliedIndex\":0,\"lastIndex\":0,\"snapshotIndex\":0,\"configuration\":{\"index\":0,"
+                        + "\"commitIndex\":0,\"appliedIndex\":0,\"lastIndex\":0,\"snapshotIndex\":0,\"levels\":null,"
+                        + "\"configuration\":{\"index\":0,"
                         + "\"members\":[{\"id\":1,\"address\":\"http://raft-1:7001\",\"voter\":true},"
                         + "{\"id\":2,\"address\":\"http://raft-2:7002\",\"voter\":true},"
                         + "{\"id\":3,\"address\":\"http://raft-3:7003\",\"voter\":true}]},"
