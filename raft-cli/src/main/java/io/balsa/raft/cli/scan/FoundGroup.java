@@ -1,10 +1,12 @@
 package io.balsa.raft.cli.scan;
 
+import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Replica;
 import java.net.URI;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** One group, as the running hosts list it. Only replicas in its most recent membership are offered as sources. */
 public final class FoundGroup {
@@ -74,6 +76,12 @@ public final class FoundGroup {
                 throw new GroupFailure(
                         "hosts " + freshest.host() + " and " + other.host() + " lead different groups with this id");
             }
+        }
+        Optional<String> split = GroupView.of(replicas).values().stream()
+                .flatMap(group -> group.split().stream())
+                .findFirst();
+        if (split.isPresent()) {
+            throw new GroupFailure(split.get());
         }
         // What is left may be a destroyed group's remains or the only copy of its data. Only the operator knows.
         List<Long> deleted = freshest.leads() ? List.of() : deletedFrom();

@@ -76,7 +76,7 @@ class LostDisksTest {
     }
 
     @Test
-    void noCommandChoosesBetweenTwoHistories() {
+    void noCommandChoosesBetweenTwoHistories(@TempDir Path directory) {
         cluster.stop(1);
         cluster.wipe(2, 3);
         List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
@@ -89,6 +89,8 @@ class LostDisksTest {
         cluster.eventually(23, "doctor", "group 0 exists twice");
         assertThat(cluster.balsa(23, "doctor --may-stop 1")).contains("exists twice");
         assertThat(cluster.balsa(1, "host spread")).contains("exists twice");
+        assertThat(cluster.balsa(1, "backup --all-groups " + directory.resolve("backup")))
+                .contains("group 0 exists twice");
         assertThat(cluster.balsa(1, "host rejoin 2")).contains("exists twice");
     }
 
