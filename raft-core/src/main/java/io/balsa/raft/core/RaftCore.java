@@ -135,7 +135,7 @@ public final class RaftCore implements Input.Handler {
                 snapshots.takeWork(number),
                 log.takeCommitted(),
                 outbox.takeNotices(),
-                new Ready.Standing(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
+                new Ready.Status(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
         disk.onReadyTaken(ready, nowNanos);
         evictIfHosted();
         return ready;

@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param committed the newly committed runs that are still cached. The last may extend past {@code commitIndex}.
  *     Earlier entries that are missing must be read from the storage
  * @param notices in the order of the events
- * @param standing the server's state after this batch
+ * @param status the server's state after this batch
  */
 public record Ready(
         long number,
@@ -41,7 +41,7 @@ public record Ready(
         SnapshotWork snapshots,
         List<EntryRun> committed,
         List<Notice> notices,
-        Standing standing) {
+        Status status) {
 
     /**
      * What is stored beside the log.
@@ -59,7 +59,7 @@ public record Ready(
      * @param commitIndex the highest index known to be committed
      * @param lastIndex the index of the last log entry
      */
-    public record Standing(RaftRole role, long term, Optional<NodeId> leader, long commitIndex, long lastIndex) {}
+    public record Status(RaftRole role, long term, Optional<NodeId> leader, long commitIndex, long lastIndex) {}
 
     /** The term and vote to write; empty if they are unchanged. */
     public Optional<HardState> hardState() {
@@ -73,27 +73,27 @@ public record Ready(
 
     /** The server's role. */
     public RaftRole role() {
-        return standing.role;
+        return status.role;
     }
 
     /** The current term. */
     public long term() {
-        return standing.term;
+        return status.term;
     }
 
     /** The leader of that term, if known. */
     public Optional<NodeId> leader() {
-        return standing.leader;
+        return status.leader;
     }
 
     /** The highest index known to be committed. */
     public long commitIndex() {
-        return standing.commitIndex;
+        return status.commitIndex;
     }
 
     /** The index of the last log entry. */
     public long lastIndex() {
-        return standing.lastIndex;
+        return status.lastIndex;
     }
 
     /** Whether there is anything to write. */

@@ -9,8 +9,8 @@ public sealed interface NodeMessage extends Message
                 ForwardedResult,
                 ForwardedFailure,
                 HashReport,
-                HashQuestion,
-                HashAnswer,
+                HashRequest,
+                HashReply,
                 StateDiverged {
 
     @Override
@@ -28,19 +28,19 @@ public sealed interface NodeMessage extends Message
         void onForwardedProposal(ForwardedProposal request);
 
         /** A forwarded proposal was applied. */
-        void onForwardedResult(ForwardedResult answer);
+        void onForwardedResult(ForwardedResult reply);
 
         /** A forwarded proposal failed, or its outcome is unknown. */
-        void onForwardedFailure(ForwardedFailure answer);
+        void onForwardedFailure(ForwardedFailure reply);
 
         /** A node reports its hash at a checkpoint. */
         void onHashReport(HashReport report);
 
         /** A leader requests the hashes leading up to a checkpoint. */
-        void onHashQuestion(HashQuestion question);
+        void onHashRequest(HashRequest request);
 
         /** A node returns the hashes leading up to a checkpoint. */
-        void onHashAnswer(HashAnswer answer);
+        void onHashReply(HashReply reply);
 
         /** A node's state machine has diverged from the majority. */
         void onStateDiverged(StateDiverged verdict);

@@ -21,8 +21,8 @@ final class NodeMessageCodec {
     private static final byte FORWARDED_RESULT = 65;
     private static final byte FORWARDED_FAILURE = 66;
     private static final byte HASH_REPORT = 68;
-    private static final byte HASH_QUESTION = 69;
-    private static final byte HASH_ANSWER = 70;
+    private static final byte HASH_REQUEST = 69;
+    private static final byte HASH_REPLY = 70;
     private static final byte STATE_DIVERGED = 71;
 
     private static final int ID_BYTES = 2 * Long.BYTES;
@@ -38,8 +38,8 @@ final class NodeMessageCodec {
                         term, from, to, id(in), ForwardedFailure.Reason.ofCode(in.get()), server(in.getLong()));
             case HASH_REPORT ->
                 new HashReport(term, from, to, MessageCodec.notNegative(in.getLong()), in.getLong(), in.getLong());
-            case HASH_QUESTION -> new HashQuestion(term, from, to, MessageCodec.notNegative(in.getLong()));
-            case HASH_ANSWER -> new HashAnswer(term, from, to, in.getLong(), bytes(in));
+            case HASH_REQUEST -> new HashRequest(term, from, to, MessageCodec.notNegative(in.getLong()));
+            case HASH_REPLY -> new HashReply(term, from, to, in.getLong(), bytes(in));
             case STATE_DIVERGED -> stateDiverged(term, from, to, in);
             default -> throw new MalformedMessageException("message kind " + kind + " is not known");
         };
@@ -108,23 +108,23 @@ final class NodeMessageCodec {
 
         /** The result is not copied. */
         @Override
-        public void onForwardedResult(ForwardedResult answer) {
-            ByteBuffer out = MessageCodec.header(FORWARDED_RESULT, answer, ID_BYTES + 2 * Long.BYTES + Integer.BYTES)
-                    .putLong(answer.id().incarnation())
-                    .putLong(answer.id().number())
-                    .putLong(answer.entry().index())
-                    .putLong(answer.entry().term())
-                    .putInt(answer.result().length);
-            parts = List.of(out.flip(), ByteBuffer.wrap(answer.result()).asReadOnlyBuffer());
+        public void onForwardedResult(ForwardedResult reply) {
+            ByteBuffer out = MessageCodec.header(FORWARDED_RESULT, reply, ID_BYTES + 2 * Long.BYTES + Integer.BYTES)
+                    .putLong(reply.id().incarnation())
+                    .putLong(reply.id().number())
+                    .putLong(reply.entry().index())
+                    .putLong(reply.entry().term())
+                    .putInt(reply.result().length);
+            parts = List.of(out.flip(), ByteBuffer.wrap(reply.result()).asReadOnlyBuffer());
         }
 
         @Override
-        public void onForwardedFailure(ForwardedFailure answer) {
-            parts = List.of(MessageCodec.header(FORWARDED_FAILURE, answer, ID_BYTES + 1 + Long.BYTES)
-                    .putLong(answer.id().incarnation())
-                    .putLong(answer.id().number())
-                    .put((byte) answer.reason().code())
-                    .putLong(answer.leader().map(NodeId::value).orElse(0L))
+        public void onForwardedFailure(ForwardedFailure reply) {
+            parts = List.of(MessageCodec.header(FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES)
+                    .putLong(reply.id().incarnation())
+                    .putLong(reply.id().number())
+                    .put((byte) reply.reason().code())
+                    .putLong(reply.leader().map(NodeId::value).orElse(0L))
                     .flip());
         }
 
@@ -138,18 +138,18 @@ final class NodeMessageCodec {
         }
 
         @Override
-        public void onHashQuestion(HashQuestion question) {
-            parts = List.of(MessageCodec.header(HASH_QUESTION, question, Long.BYTES)
-                    .putLong(question.index())
+        public void onHashRequest(HashRequest request) {
+            parts = List.of(MessageCodec.header(HASH_REQUEST, request, Long.BYTES)
+                    .putLong(request.index())
                     .flip());
         }
 
         @Override
-        public void onHashAnswer(HashAnswer answer) {
-            parts = List.of(MessageCodec.header(HASH_ANSWER, answer, Long.BYTES + Integer.BYTES + answer.span().length)
-                    .putLong(answer.incarnation())
-                    .putInt(answer.span().length)
-                    .put(answer.span())
+        public void onHashReply(HashReply reply) {
+            parts = List.of(MessageCodec.header(HASH_REPLY, reply, Long.BYTES + Integer.BYTES + reply.span().length)
+                    .putLong(reply.incarnation())
+                    .putInt(reply.span().length)
+                    .put(reply.span())
                     .flip());
         }
 

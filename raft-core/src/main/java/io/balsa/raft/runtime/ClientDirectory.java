@@ -6,7 +6,7 @@ import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.HashAnswer;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.transport.Frame;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /**
  * Exchanges client addresses in frames of a reserved group, which earlier releases ignore. Because they first decode
- * every frame and warn if that fails, a {@link HashAnswer} serves as the envelope for a kind and an address. Thread-safe.
+ * every frame and warn if that fails, a {@link HashReply} serves as the envelope for a kind and an address. Thread-safe.
  */
 public final class ClientDirectory implements ClientAddresses {
 
@@ -89,7 +89,7 @@ public final class ClientDirectory implements ClientAddresses {
 
     private boolean receive(NodeId from, ByteBuffer payload) {
         try {
-            if (MessageCodec.decode(payload) instanceof HashAnswer envelope
+            if (MessageCodec.decode(payload) instanceof HashReply envelope
                     && envelope.span().length <= Member.MAX_ADDRESS_LENGTH) {
                 learn(from, envelope.incarnation(), new String(envelope.span(), UTF_8));
                 return true;
@@ -113,7 +113,7 @@ public final class ClientDirectory implements ClientAddresses {
     }
 
     private void send(NodeId peer, long kind, String address) {
-        HashAnswer envelope = new HashAnswer(0, self, peer, kind, address.getBytes(UTF_8));
+        HashReply envelope = new HashReply(0, self, peer, kind, address.getBytes(UTF_8));
         transport.send(peer, new Frame(GROUP, Lane.URGENT, MessageCodec.encode(envelope)));
     }
 

@@ -99,9 +99,9 @@ class MessageCodecTest {
                 Arguments.of(
                         new HashReport(5, ONE, TWO, 7, -3, -2),
                         "0144" + HEADER_REST + "0000000000000007" + "fffffffffffffffd" + "fffffffffffffffe"),
-                Arguments.of(new HashQuestion(5, ONE, TWO, 7), "0145" + HEADER_REST + "0000000000000007"),
+                Arguments.of(new HashRequest(5, ONE, TWO, 7), "0145" + HEADER_REST + "0000000000000007"),
                 Arguments.of(
-                        new HashAnswer(5, ONE, TWO, -2, new byte[] {1, 2, 3}),
+                        new HashReply(5, ONE, TWO, -2, new byte[] {1, 2, 3}),
                         "0146" + HEADER_REST + "fffffffffffffffe" + "00000003" + "010203"),
                 Arguments.of(
                         new StateDiverged(5, ONE, TWO, -2, TWO, 8, 3, 4),

@@ -12,7 +12,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.HashAnswer;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
@@ -187,7 +187,7 @@ class DivergingStatesTest {
         @DisplayName("is named with a range if its hashes do not come")
         void range() {
             cluster.fillUpTo(8);
-            cluster.lose(message -> message instanceof HashAnswer);
+            cluster.lose(message -> message instanceof HashReply);
             follower.tally.errAt(index -> index >= 11);
             cluster.fillUpTo(16);
             cluster.advance(LONG);

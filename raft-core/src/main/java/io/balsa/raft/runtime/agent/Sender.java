@@ -6,7 +6,7 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.message.ForwardedResult;
-import io.balsa.raft.message.HashAnswer;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
@@ -78,7 +78,7 @@ public final class Sender {
         if (message instanceof Heartbeat) {
             return Lane.HEARTBEAT;
         }
-        if (message instanceof InstallSnapshot || message instanceof HashAnswer) {
+        if (message instanceof InstallSnapshot || message instanceof HashReply) {
             return Lane.BULK;
         }
         boolean aboutEntries = message instanceof AppendEntries

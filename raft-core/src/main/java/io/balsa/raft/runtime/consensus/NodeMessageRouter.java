@@ -5,9 +5,9 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.message.ForwardedResult;
-import io.balsa.raft.message.HashAnswer;
-import io.balsa.raft.message.HashQuestion;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.HashReport;
+import io.balsa.raft.message.HashRequest;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.runtime.agent.Sender;
@@ -81,13 +81,13 @@ public final class NodeMessageRouter implements NodeMessage.Handler {
     }
 
     @Override
-    public void onHashQuestion(HashQuestion question) {
-        divergence.onQuestion(question);
+    public void onHashRequest(HashRequest request) {
+        divergence.onHashRequest(request);
     }
 
     @Override
-    public void onHashAnswer(HashAnswer reply) {
-        divergence.onAnswer(reply);
+    public void onHashReply(HashReply reply) {
+        divergence.onHashReply(reply);
     }
 
     @Override

@@ -9,9 +9,9 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.divergence.DivergenceCheck;
 import io.balsa.raft.divergence.HashSpan;
 import io.balsa.raft.divergence.Verdict;
-import io.balsa.raft.message.HashAnswer;
-import io.balsa.raft.message.HashQuestion;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.HashReport;
+import io.balsa.raft.message.HashRequest;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.message.StateDiverged;
 import java.util.ArrayList;
@@ -215,24 +215,24 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         }
     }
 
-    public void onQuestion(HashQuestion question) {
-        Checkpoint asked = kept.get(question.index());
+    public void onHashRequest(HashRequest request) {
+        Checkpoint asked = kept.get(request.index());
         if (asked != null) {
-            sender.accept(new HashAnswer(
+            sender.accept(new HashReply(
                     core.currentTerm(),
                     core.self(),
-                    question.from(),
+                    request.from(),
                     asked.incarnation(),
                     asked.span().encode()));
         }
     }
 
-    public void onAnswer(HashAnswer answer) {
+    public void onHashReply(HashReply reply) {
         if (judge != null) {
             try {
-                judge.onSpan(answer.from(), answer.incarnation(), HashSpan.decode(answer.span()));
+                judge.onSpan(reply.from(), reply.incarnation(), HashSpan.decode(reply.span()));
             } catch (IllegalArgumentException e) {
-                log.malformed(answer.from(), e);
+                log.malformed(reply.from(), e);
             }
         }
     }
@@ -261,7 +261,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
     @Override
     public void requestHashes(NodeId server, long checkpoint) {
         if (!server.equals(core.self())) {
-            sender.accept(new HashQuestion(core.currentTerm(), core.self(), server, checkpoint));
+            sender.accept(new HashRequest(core.currentTerm(), core.self(), server, checkpoint));
         } else if (judge != null) {
             Checkpoint own = kept.get(checkpoint);
             if (own != null) {

@@ -88,7 +88,7 @@ class LogAgentTest {
                 SnapshotWork.NONE,
                 List.of(),
                 List.of(),
-                new Ready.Standing(RaftRole.FOLLOWER, term, Optional.empty(), 0, 0));
+                new Ready.Status(RaftRole.FOLLOWER, term, Optional.empty(), 0, 0));
     }
 
     private static List<EntryRun> entries(long first, long last, long term) {

@@ -198,9 +198,9 @@ public enum Mark {
     SENT_FORWARDED_FAILURE,
     /** See {@link io.balsa.raft.message.HashReport}. */
     SENT_HASH_REPORT,
-    /** See {@link io.balsa.raft.message.HashQuestion}: simulated state machines do not differ. */
+    /** See {@link io.balsa.raft.message.HashRequest}: simulated state machines do not differ. */
     SENT_HASH_QUESTION(Reachability.OUT_OF_REACH),
-    /** See {@link io.balsa.raft.message.HashAnswer}. */
+    /** See {@link io.balsa.raft.message.HashReply}. */
     SENT_HASH_ANSWER(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.message.StateDiverged}. */
     SENT_STATE_DIVERGED(Reachability.OUT_OF_REACH),
@@ -245,9 +245,9 @@ public enum Mark {
     RECEIVED_FORWARDED_FAILURE,
     /** See {@link io.balsa.raft.message.HashReport}. */
     RECEIVED_HASH_REPORT,
-    /** See {@link io.balsa.raft.message.HashQuestion}. */
+    /** See {@link io.balsa.raft.message.HashRequest}. */
     RECEIVED_HASH_QUESTION(Reachability.OUT_OF_REACH),
-    /** See {@link io.balsa.raft.message.HashAnswer}. */
+    /** See {@link io.balsa.raft.message.HashReply}. */
     RECEIVED_HASH_ANSWER(Reachability.OUT_OF_REACH),
     /** See {@link io.balsa.raft.message.StateDiverged}. */
     RECEIVED_STATE_DIVERGED(Reachability.OUT_OF_REACH),

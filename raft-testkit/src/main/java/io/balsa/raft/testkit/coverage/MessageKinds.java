@@ -6,9 +6,9 @@ import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.message.ForwardedResult;
-import io.balsa.raft.message.HashAnswer;
-import io.balsa.raft.message.HashQuestion;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.HashReport;
+import io.balsa.raft.message.HashRequest;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.InstallSnapshot;
@@ -152,12 +152,12 @@ final class MessageKinds implements Message.Handler {
         }
 
         @Override
-        public void onHashQuestion(HashQuestion question) {
+        public void onHashRequest(HashRequest request) {
             see(Mark.SENT_HASH_QUESTION, Mark.RECEIVED_HASH_QUESTION);
         }
 
         @Override
-        public void onHashAnswer(HashAnswer answer) {
+        public void onHashReply(HashReply reply) {
             see(Mark.SENT_HASH_ANSWER, Mark.RECEIVED_HASH_ANSWER);
         }
 

@@ -156,7 +156,7 @@ final class WatchedCluster {
                             snapshots,
                             List.of(),
                             notices,
-                            new Ready.Standing(role, term, Optional.empty(), commitIndex, 0)));
+                            new Ready.Status(role, term, Optional.empty(), commitIndex, 0)));
         }
 
         void synced() {

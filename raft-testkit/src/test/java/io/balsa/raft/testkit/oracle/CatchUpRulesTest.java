@@ -85,7 +85,7 @@ class CatchUpRulesTest {
                         SnapshotWork.NONE,
                         List.of(),
                         List.of(),
-                        new Ready.Standing(RaftRole.LEADER, 2, Optional.of(N1), 0, 10)),
+                        new Ready.Status(RaftRole.LEADER, 2, Optional.of(N1), 0, 10)),
                 id -> id.equals(N1) ? leader : learner);
     }
 

@@ -101,7 +101,7 @@ class OracleSpeedTest {
                 SnapshotWork.NONE,
                 List.of(),
                 List.of(),
-                new Ready.Standing(role, 1, Optional.of(leader), commit, last));
+                new Ready.Status(role, 1, Optional.of(leader), commit, last));
     }
 
     private void begin() {
@@ -127,7 +127,7 @@ class OracleSpeedTest {
                 SnapshotWork.NONE,
                 List.of(),
                 List.of(new Notice.RoleChanged(RaftRole.LEADER, 1, Optional.of(leader))),
-                new Ready.Standing(RaftRole.LEADER, 1, Optional.of(leader), 0, 1));
+                new Ready.Status(RaftRole.LEADER, 1, Optional.of(leader), 0, 1));
         oracle.onReady(leader, new CoreFacts(membership, 0, 0, 0), won);
         oracle.onDurable(leader, number);
         for (NodeId follower : ids.subList(1, 5)) {

@@ -154,7 +154,7 @@ final class RealServer {
                 SnapshotWork.NONE,
                 List.of(),
                 List.of(),
-                new Ready.Standing(RaftRole.FOLLOWER, 1, Optional.empty(), 0, entries.isEmpty() ? 0 : 1));
+                new Ready.Status(RaftRole.FOLLOWER, 1, Optional.empty(), 0, entries.isEmpty() ? 0 : 1));
     }
 
     void isConfirmed(long round) {

@@ -284,7 +284,7 @@ final class Stage {
                     snapshots,
                     List.of(),
                     notices,
-                    new Ready.Standing(actor.role, actor.term, Optional.empty(), actor.commitIndex, actor.lastIndex));
+                    new Ready.Status(actor.role, actor.term, Optional.empty(), actor.commitIndex, actor.lastIndex));
             Map.Entry<Long, Membership> latest = actor.memberships.lastEntry();
             oracle.onReady(
                     id,

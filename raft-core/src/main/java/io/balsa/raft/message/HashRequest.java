@@ -7,10 +7,10 @@ import io.balsa.raft.cluster.NodeId;
  *
  * @param index the checkpoint
  */
-public record HashQuestion(long term, NodeId from, NodeId to, long index) implements NodeMessage {
+public record HashRequest(long term, NodeId from, NodeId to, long index) implements NodeMessage {
 
     @Override
     public void dispatch(NodeMessage.Handler handler) {
-        handler.onHashQuestion(this);
+        handler.onHashRequest(this);
     }
 }

@@ -5,22 +5,22 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The reply to a {@link HashQuestion}: the sender's hashes of the entries leading up to a checkpoint.
+ * The reply to a {@link HashRequest}: the sender's hashes of the entries leading up to a checkpoint.
  *
  * @param incarnation identifies the sender's state; see {@link HashReport}
  * @param span the encoded hashes; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
-public record HashAnswer(long term, NodeId from, NodeId to, long incarnation, byte[] span) implements NodeMessage {
+public record HashReply(long term, NodeId from, NodeId to, long incarnation, byte[] span) implements NodeMessage {
 
     @Override
     public void dispatch(NodeMessage.Handler handler) {
-        handler.onHashAnswer(this);
+        handler.onHashReply(this);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof HashAnswer that
+        return other instanceof HashReply that
                 && term == that.term
                 && from.equals(that.from)
                 && to.equals(that.to)
@@ -35,7 +35,7 @@ public record HashAnswer(long term, NodeId from, NodeId to, long incarnation, by
 
     @Override
     public String toString() {
-        return "HashAnswer[term=" + term + ", from=" + from + ", to=" + to + ", incarnation=" + incarnation + ", "
+        return "HashReply[term=" + term + ", from=" + from + ", to=" + to + ", incarnation=" + incarnation + ", "
                 + span.length + " bytes]";
     }
 }
