@@ -52,7 +52,7 @@ final class FollowUps {
 
     /** Plans what follows a change that was just requested. It must name each server once. */
     void plan(AdminAction adminAction, MembershipChange change, SimulatedServer asked) {
-        Draws draws = Draws.stream(adminAction.chance(), "follow-up");
+        Draws draws = Draws.stream(adminAction.seed(), "follow-up");
         List<Member> newcomers = newVoters(change);
         if (!newcomers.isEmpty() && draws.chance(0.3)) {
             NodeId newcomer = newcomers.get(0).id();

@@ -65,7 +65,7 @@ final class LivenessPhase {
         elect();
         serve();
         requireConvergence(() -> membersOf(core), "the core");
-        if (run.plan().timing().stability()
+        if (run.plan().timing().checksStability()
                 && run.plan().config().preVote()
                 && run.plan().config().checkQuorum()) {
             awaitDisks(core);
@@ -178,7 +178,7 @@ final class LivenessPhase {
      * a higher priority than the others: each grants it a vote and resets its election timer.
      */
     private boolean mayKeepSending() {
-        Set<ActionKind> acts = run.plan().operatorProfile().acts();
+        Set<ActionKind> acts = run.plan().operatorProfile().actionKinds();
         boolean prioritiesMayDiffer = acts.contains(ActionKind.PRIORITIZE)
                 || acts.contains(ActionKind.SEVERAL)
                 || acts.contains(ActionKind.ILLEGAL);

@@ -116,7 +116,7 @@ final class Nemesis {
         }
         scheduledFaults++;
         world.log("nemesis", scheduled::toString);
-        Draws chance = new Draws(scheduled.chance());
+        Draws chance = new Draws(scheduled.seed());
         if (scheduled.fault().isPartition()) {
             Cut cut = partitions.begin(scheduled, victim, chance);
             requireToStepDown(victim, cut);
@@ -125,23 +125,24 @@ final class Nemesis {
         }
         switch (scheduled.fault()) {
             case HUNT -> {
-                huntUntilNanos = world.nowNanos() + scheduled.lastsNanos();
+                huntUntilNanos = world.nowNanos() + scheduled.durationNanos();
                 leader().ifPresent(this::onLeader);
             }
             case FIGURE_8 -> beginFigureEight();
-            case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, scheduled.lastsNanos()));
-            case PAUSE -> victim.freeze(scheduled.lastsNanos());
+            case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, scheduled.durationNanos()));
+            case PAUSE -> victim.freeze(scheduled.durationNanos());
             case STALL -> {
-                victim.stall(scheduled.lastsNanos());
+                victim.stall(scheduled.durationNanos());
                 if (victim.leads()
                         && chance.nextBoolean()) { // so that it has a successor before its own entries are written
-                    partitions.isolate(victim, scheduled.lastsNanos() / 2);
+                    partitions.isolate(victim, scheduled.durationNanos() / 2);
                 } else if (!victim.leads() && chance.chance(0.8)) {
-                    leader().ifPresent(leader -> leaveTo(victim, leader, scheduled.lastsNanos(), chance));
+                    leader().ifPresent(leader -> leaveTo(victim, leader, scheduled.durationNanos(), chance));
                 }
             }
             case CLOG ->
-                network.clog(SimulatedNetwork.link(victim.number(), another(victim, chance)), scheduled.lastsNanos());
+                network.clog(
+                        SimulatedNetwork.link(victim.number(), another(victim, chance)), scheduled.durationNanos());
             case FALSE_ALARM ->
                 network.reportUnreachable(
                         victim.number(),
@@ -337,7 +338,7 @@ final class Nemesis {
 
     /** Injects a fault that takes a server down, now or soon. */
     private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
-        supervisor.staysDown(victim, scheduled.lastsNanos());
+        supervisor.staysDown(victim, scheduled.durationNanos());
         if (!plan.isGentle() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
             victim.diskFaults().failReception(true); // the victim will be behind when it returns
         }
@@ -356,7 +357,7 @@ final class Nemesis {
             case IO_ERROR -> victim.diskFaults().failAfter(1 + chance.nextInt(12));
             case DISK_FULL -> {
                 victim.fill(chance.nextInt(500));
-                world.in(scheduled.lastsNanos(), victim::clear);
+                world.in(scheduled.durationNanos(), victim::clear);
             }
             case BIT_ROT -> supervisor.rot(victim, chance);
             case WIPE -> supervisor.wipe(victim, chance.nextBoolean());

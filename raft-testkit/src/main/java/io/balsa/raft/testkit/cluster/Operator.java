@@ -102,7 +102,7 @@ final class Operator {
         if (ended) {
             return;
         }
-        if (adminAction.moment().isAwaited()) {
+        if (adminAction.trigger().waitsForEvent()) {
             waiting.add(new Waiting(adminAction, world.nowNanos() + PATIENCE_NANOS));
         } else {
             run(adminAction);
@@ -140,7 +140,7 @@ final class Operator {
         if (illegal.isPresent() && !ended) {
             AdminAction adminAction = illegal.get();
             long term = leader.term();
-            Draws draws = new Draws(adminAction.chance() + world.nowNanos());
+            Draws draws = new Draws(adminAction.seed() + world.nowNanos());
             world.in(draws.logUniform(1_000, SECOND / 20), () -> removeIntactVoters(adminAction, leader, term, lost));
         }
     }
@@ -162,9 +162,9 @@ final class Operator {
             return;
         }
         for (Waiting one : List.copyOf(waiting)) {
-            if (one.adminAction.moment() == moment) {
+            if (one.adminAction.trigger() == moment) {
                 waiting.remove(one);
-                long delay = new Draws(one.adminAction.chance()).logUniform(1_000, SECOND / 20);
+                long delay = new Draws(one.adminAction.seed()).logUniform(1_000, SECOND / 20);
                 if (world.nowNanos() <= one.untilNanos) {
                     world.in(delay, () -> run(one.adminAction));
                 }
@@ -175,24 +175,24 @@ final class Operator {
     // --- actions ---
 
     private void run(AdminAction adminAction) {
-        Optional<SimulatedServer> asked = adminAction.asked() == AdminAction.LEADER
+        Optional<SimulatedServer> asked = adminAction.target() == AdminAction.LEADER
                 ? nemesis.leader()
-                : Optional.of(servers.get(adminAction.asked() - 1));
+                : Optional.of(servers.get(adminAction.target() - 1));
         Optional<RaftNode> node = asked.flatMap(SimulatedServer::node);
         if (ended || node.isEmpty()) {
             return;
         }
-        Draws draws = new Draws(adminAction.chance());
+        Draws draws = new Draws(adminAction.seed());
         RaftStatus status = node.get().status();
         for (Request request : requests.draw(adminAction, status, draws)) {
             ask(adminAction, request, asked.get(), node.get());
             prepare(request);
             request.repeatable().ifPresent(change -> followUps.plan(adminAction, change, asked.get()));
-            if (adminAction.act() == ActionKind.REPLACE && !isGentle) {
+            if (adminAction.kind() == ActionKind.REPLACE && !isGentle) {
                 request.target().ifPresent(target -> leaveOneOut(adminAction, status, target));
             }
         }
-        illegal = adminAction.act() == ActionKind.ILLEGAL ? Optional.of(adminAction) : illegal;
+        illegal = adminAction.kind() == ActionKind.ILLEGAL ? Optional.of(adminAction) : illegal;
         then(adminAction, asked.get(), draws);
     }
 
@@ -207,7 +207,7 @@ final class Operator {
 
     /** In some replacements one voter is partitioned throughout, and returns to a leader that it has never heard of. */
     private void leaveOneOut(AdminAction adminAction, RaftStatus asked, Membership target) {
-        Draws draws = Draws.stream(adminAction.chance(), "absence");
+        Draws draws = Draws.stream(adminAction.seed(), "absence");
         List<NodeId> joining = new ArrayList<>(target.voters());
         joining.removeIf(asked.membership()::contains);
         List<NodeId> staying = new ArrayList<>(target.voters());
@@ -256,10 +256,10 @@ final class Operator {
 
     /** Usually injects a fault during the joint phase, if the change has one. */
     private void then(AdminAction adminAction, SimulatedServer asked, Draws draws) {
-        Trigger moment = adminAction.moment();
-        long soon = draws.between(0, adminAction.withinNanos());
+        Trigger moment = adminAction.trigger();
+        long soon = draws.between(0, adminAction.maxFaultDelayNanos());
         long away = draws.between(SECOND, 6 * SECOND);
-        Draws inJoint = new Draws(~adminAction.chance()); // a separate random stream
+        Draws inJoint = new Draws(~adminAction.seed()); // a separate random stream
         if (mayBeJoint(adminAction) && inJoint.chance(0.5) && !isGentle) {
             await(asked, true, 0, () -> nemesis.isolate(asked, away));
         }
@@ -276,7 +276,7 @@ final class Operator {
 
     private void injectInJointPhase(
             AdminAction adminAction, SimulatedServer asked, long soonNanos, Runnable jointFault) {
-        if (mayBeJoint(adminAction) && new Draws(adminAction.chance()).chance(0.7)) {
+        if (mayBeJoint(adminAction) && new Draws(adminAction.seed()).chance(0.7)) {
             await(asked, false, soonNanos, jointFault);
         } else {
             world.in(soonNanos, jointFault);
@@ -284,7 +284,7 @@ final class Operator {
     }
 
     private static boolean mayBeJoint(AdminAction adminAction) {
-        return adminAction.act() == ActionKind.SEVERAL || adminAction.act() == ActionKind.REPLACE;
+        return adminAction.kind() == ActionKind.SEVERAL || adminAction.kind() == ActionKind.REPLACE;
     }
 
     private void await(SimulatedServer asked, boolean heard, long soonNanos, Runnable jointFault) {

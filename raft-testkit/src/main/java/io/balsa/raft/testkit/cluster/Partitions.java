@@ -27,10 +27,10 @@ final class Partitions {
         Cut cut = cutOf(scheduled, victim.number(), draws);
         if (scheduled.fault() == Fault.FLAPPING) {
             for (int i = 0; i < FLAPS; i++) {
-                world.in(i * scheduled.lastsNanos() / FLAPS, () -> hold(cut, scheduled.lastsNanos() / FLAPS / 2));
+                world.in(i * scheduled.durationNanos() / FLAPS, () -> hold(cut, scheduled.durationNanos() / FLAPS / 2));
             }
         } else {
-            hold(cut, scheduled.lastsNanos());
+            hold(cut, scheduled.durationNanos());
         }
         return cut;
     }

@@ -45,7 +45,7 @@ final class Requests {
 
     /** Returns the requests in the order of sending; empty if none is possible. */
     List<Request> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
-        ActionKind act = adminAction.act();
+        ActionKind act = adminAction.kind();
         if (act == ActionKind.ILLEGAL) {
             List<Request> requests = new ArrayList<>(illegal.draw(adminAction, status, draws));
             if (draws.chance(0.3)) { // two concurrent changes: the second must wait for the first

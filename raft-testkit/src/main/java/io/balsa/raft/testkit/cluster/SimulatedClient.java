@@ -104,7 +104,7 @@ final class SimulatedClient {
             finishStep(stepNumber);
             return;
         }
-        Draws draws = new Draws(step.chance());
+        Draws draws = new Draws(step.seed());
         SimulatedServer server = serverFor(step, draws);
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();

@@ -173,7 +173,7 @@ final class SimulatedServer {
 
     /** A joining node is given all voters, or in half of the cases only one, which need not be the leader. */
     private Membership seedsAmong(Membership cluster) {
-        Membership all = Plan.without(cluster, id);
+        Membership all = Plan.joinSeeds(cluster, id);
         Draws chance = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
         List<Member> voters = List.copyOf(all.members().values());
         return chance.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(chance.nextInt(voters.size()))));

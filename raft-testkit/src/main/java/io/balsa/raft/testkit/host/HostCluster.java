@@ -47,7 +47,7 @@ final class HostCluster {
         world = new World(Draws.stream(plan.seed(), "ties"), trace);
         links = new HostLinks(world, Draws.stream(plan.seed(), "links"));
         int size = pick(List.of(3, 3, 4, 4, 5));
-        network = new SimulatedNetwork(world, links, NetworkProfile.FAIR, size, new SimulatedNetwork.Watcher() {});
+        network = new SimulatedNetwork(world, links, NetworkProfile.RELIABLE, size, new SimulatedNetwork.Watcher() {});
         for (int number = 1; number <= size; number++) {
             hosts.add(new SimulatedHost(this, number));
         }

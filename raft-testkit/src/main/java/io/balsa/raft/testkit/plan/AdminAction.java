@@ -5,13 +5,13 @@ package io.balsa.raft.testkit.plan;
  *
  * @param number its position among the run's actions, from 1
  * @param atNanos the virtual time at which it is due
- * @param asked the target server, counted from 1, or {@link #LEADER}
- * @param moment the event that it waits for once it is due
- * @param withinNanos the longest delay from the request to the fault, if the moment includes one
- * @param chance the seed of its remaining choices
+ * @param target the target server, counted from 1, or {@link #LEADER}
+ * @param trigger the event that it waits for once it is due
+ * @param maxFaultDelayNanos the longest delay from the request to the fault, if the moment includes one
+ * @param seed the seed of its remaining choices
  */
 public record AdminAction(
-        int number, long atNanos, ActionKind act, int asked, Trigger moment, long withinNanos, long chance) {
+        int number, long atNanos, ActionKind kind, int target, Trigger trigger, long maxFaultDelayNanos, long seed) {
 
     /** Stands for the leader at the time of the action. */
     public static final int LEADER = 0;
@@ -22,10 +22,10 @@ public record AdminAction(
                 .formatted(
                         number,
                         atNanos / 1e9,
-                        act,
-                        asked == LEADER ? "the leader" : "server " + asked,
-                        moment,
-                        withinNanos / 1e9,
-                        chance);
+                        kind,
+                        target == LEADER ? "the leader" : "server " + target,
+                        trigger,
+                        maxFaultDelayNanos / 1e9,
+                        seed);
     }
 }

@@ -5,9 +5,9 @@ package io.balsa.raft.testkit.plan;
  *
  * @param lost whether it is dropped
  * @param delayNanos the delivery delay
- * @param againNanos the delay of a duplicate; negative for none
+ * @param duplicateDelayNanos the delay of a duplicate; negative for none
  */
-public record Fate(boolean lost, long delayNanos, long againNanos) {
+public record Fate(boolean lost, long delayNanos, long duplicateDelayNanos) {
 
     /** Never arrives. */
     public static final Fate LOST = new Fate(true, 0, -1);
@@ -18,7 +18,7 @@ public record Fate(boolean lost, long delayNanos, long againNanos) {
     }
 
     /** Whether it arrives a second time. */
-    public boolean isRepeated() {
-        return againNanos >= 0;
+    public boolean isDuplicated() {
+        return duplicateDelayNanos >= 0;
     }
 }

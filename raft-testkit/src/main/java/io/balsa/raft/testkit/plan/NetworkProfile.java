@@ -5,8 +5,8 @@ import io.balsa.raft.testkit.Draws;
 /**
  * The delays and fault rates of all links.
  *
- * @param leastDelayNanos the minimum delay
- * @param mostDelayNanos the maximum delay of a message that is not late
+ * @param minDelayNanos the minimum delay
+ * @param maxDelayNanos the maximum delay of a message that is not late
  * @param inOrder whether a link preserves order, apart from late and duplicated messages
  * @param loss the probability that a message is dropped
  * @param duplication the probability that it arrives twice
@@ -14,8 +14,8 @@ import io.balsa.raft.testkit.Draws;
  * @param staleness the probability that it arrives again up to a minute later
  */
 public record NetworkProfile(
-        long leastDelayNanos,
-        long mostDelayNanos,
+        long minDelayNanos,
+        long maxDelayNanos,
         boolean inOrder,
         double loss,
         double duplication,
@@ -23,7 +23,7 @@ public record NetworkProfile(
         double staleness) {
 
     /** A short delay and no faults. */
-    public static final NetworkProfile FAIR = new NetworkProfile(20_000, 200_000, true, 0, 0, 0, 0);
+    public static final NetworkProfile RELIABLE = new NetworkProfile(20_000, 200_000, true, 0, 0, 0, 0);
 
     /** A message delayed for longer than this does not block those behind it. */
     public static final long LATE_NANOS = 50_000_000L;
@@ -37,13 +37,13 @@ public record NetworkProfile(
             return Fate.LOST;
         }
         long delay = draws.chance(lateness)
-                ? draws.between(mostDelayNanos, Math.max(mostDelayNanos, LATEST_NANOS))
-                : draws.between(leastDelayNanos, mostDelayNanos);
+                ? draws.between(maxDelayNanos, Math.max(maxDelayNanos, LATEST_NANOS))
+                : draws.between(minDelayNanos, maxDelayNanos);
         if (draws.chance(duplication)) {
-            return new Fate(false, delay, draws.between(leastDelayNanos, 4 * mostDelayNanos));
+            return new Fate(false, delay, draws.between(minDelayNanos, 4 * maxDelayNanos));
         }
         if (draws.chance(staleness)) {
-            return new Fate(false, delay, draws.between(mostDelayNanos, STALEST_NANOS));
+            return new Fate(false, delay, draws.between(maxDelayNanos, STALEST_NANOS));
         }
         return Fate.arrives(delay);
     }
@@ -52,8 +52,8 @@ public record NetworkProfile(
     public String toString() {
         return "delay %.3f-%.3f ms, %s, loss %.3f, duplicates %.3f, late %.3f, stale %.4f"
                 .formatted(
-                        leastDelayNanos / 1e6,
-                        mostDelayNanos / 1e6,
+                        minDelayNanos / 1e6,
+                        maxDelayNanos / 1e6,
                         inOrder ? "in order" : "in any order",
                         loss,
                         duplication,

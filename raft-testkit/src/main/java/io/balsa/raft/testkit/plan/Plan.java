@@ -234,7 +234,8 @@ public record Plan(
     public static Plan of(long seed, int servers) {
         Plan plan = basic(seed);
         return plan.with(members(servers, 0))
-                .with(new OperatorProfile(0, plan.operatorProfile.acts(), plan.operatorProfile.actionIntervalNanos()));
+                .with(new OperatorProfile(
+                        0, plan.operatorProfile.actionKinds(), plan.operatorProfile.actionIntervalNanos()));
     }
 
     /** Returns a copy with this initial membership. */
@@ -329,7 +330,7 @@ public record Plan(
     }
 
     /** The seeds given to a joining node: the other voters, without the details that it cannot know. */
-    public static Membership without(Membership membership, NodeId joining) {
+    public static Membership joinSeeds(Membership membership, NodeId joining) {
         List<Member> seedMembers = membership.voters().stream()
                 .filter(id -> !id.equals(joining))
                 .map(id -> new Member(id, membership.member(id).orElseThrow().address()))
@@ -393,7 +394,7 @@ public record Plan(
 
     private static NetworkProfile networkProfile(Draws options) {
         if (options.chance(0.15)) {
-            return NetworkProfile.FAIR;
+            return NetworkProfile.RELIABLE;
         }
         boolean slow = options.chance(0.12); // so that replies often arrive in a later term
         return new NetworkProfile(

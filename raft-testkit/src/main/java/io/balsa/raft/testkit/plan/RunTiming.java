@@ -9,7 +9,7 @@ package io.balsa.raft.testkit.plan;
  * @param clientPauseNanos the mean time from a client's reply to its next request
  * @param quietTail whether clients are idle in the last third of the chaos phase, because any write hides some bugs
  * @param sessionPercent the percentage of commands proposed in a session
- * @param stability whether the liveness phase includes a period in which the leader must not change
+ * @param checksStability whether the liveness phase includes a period in which the leader must not change
  */
 public record RunTiming(
         long chaosNanos,
@@ -18,10 +18,11 @@ public record RunTiming(
         long clientPauseNanos,
         int sessionPercent,
         boolean quietTail,
-        boolean stability) {
+        boolean checksStability) {
 
     /** Returns a copy with this percentage of session commands. */
     public RunTiming withSessions(int percent) {
-        return new RunTiming(chaosNanos, faultIntervalNanos, clients, clientPauseNanos, percent, quietTail, stability);
+        return new RunTiming(
+                chaosNanos, faultIntervalNanos, clients, clientPauseNanos, percent, quietTail, checksStability);
     }
 }

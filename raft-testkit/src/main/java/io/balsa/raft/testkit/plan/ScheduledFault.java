@@ -6,10 +6,10 @@ package io.balsa.raft.testkit.plan;
  * @param number its position among the run's faults, from 1
  * @param atNanos the virtual time of injection
  * @param victim the target server, counted from 1, or {@link #LEADER}
- * @param lastsNanos its duration
- * @param chance the seed of its remaining choices
+ * @param durationNanos its duration
+ * @param seed the seed of its remaining choices
  */
-public record ScheduledFault(int number, long atNanos, Fault fault, int victim, long lastsNanos, long chance) {
+public record ScheduledFault(int number, long atNanos, Fault fault, int victim, long durationNanos, long seed) {
 
     /** Stands for the leader at the time of the fault. */
     public static final int LEADER = 0;
@@ -22,7 +22,7 @@ public record ScheduledFault(int number, long atNanos, Fault fault, int victim, 
                         atNanos / 1e9,
                         fault,
                         victim == LEADER ? "the leader" : "server " + victim,
-                        lastsNanos / 1e9,
-                        chance);
+                        durationNanos / 1e9,
+                        seed);
     }
 }

@@ -73,11 +73,11 @@ public final class SeededDecisions implements Decisions {
     @Override
     public List<AdminAction> adminActions() {
         List<AdminAction> adminActions = new ArrayList<>();
-        List<ActionKind> acts = new ArrayList<>(plan.operatorProfile().acts());
+        List<ActionKind> acts = new ArrayList<>(plan.operatorProfile().actionKinds());
         Draws draws = Draws.stream(plan.seed(), "operator");
         long mean = plan.operatorProfile().actionIntervalNanos();
         // short, so that the triggered fault hits while only some servers have the change
-        long within = 3 * plan.networkProfile().mostDelayNanos() + SECOND / 100;
+        long within = 3 * plan.networkProfile().maxDelayNanos() + SECOND / 100;
         long at = draws.between(SECOND, 2 * SECOND + mean);
         while (at < plan.timing().chaosNanos() && !acts.isEmpty()) {
             ActionKind act = acts.get(draws.nextInt(acts.size()));
@@ -93,12 +93,12 @@ public final class SeededDecisions implements Decisions {
         List<Trigger> all = List.of(Trigger.values());
         boolean mayBeJoint = act == ActionKind.SEVERAL || act == ActionKind.REPLACE;
         Trigger drawn = draws.chance(mayBeJoint ? 0.25 : 0.5) ? Trigger.ANY : all.get(draws.nextInt(all.size()));
-        if (mayBeJoint && drawn.isAwaited() && drawn != Trigger.NEW_LEADER) {
+        if (mayBeJoint && drawn.waitsForEvent() && drawn != Trigger.NEW_LEADER) {
             drawn = drawn == Trigger.INSTALLING
                     ? Trigger.THEN_CUT_OFF
                     : Trigger.THEN_CRASH; // possibly during the joint phase
         }
-        return plan.isGentle() && !drawn.isAwaited() ? Trigger.ANY : drawn;
+        return plan.isGentle() && !drawn.waitsForEvent() ? Trigger.ANY : drawn;
     }
 
     @Override

@@ -16,7 +16,7 @@ public enum Trigger {
     THEN_CRASH;
 
     /** Whether the action waits for an event. */
-    public boolean isAwaited() {
+    public boolean waitsForEvent() {
         return this == NEW_LEADER || this == INSTALLING || this == AFTER_CRASH;
     }
 }

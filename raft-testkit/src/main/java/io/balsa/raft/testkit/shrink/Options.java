@@ -39,7 +39,7 @@ final class Options {
         values.put("learners", "0");
         values.put("faults", NONE);
         putConfig(values, usual());
-        putNetworkProfile(values, NetworkProfile.FAIR);
+        putNetworkProfile(values, NetworkProfile.RELIABLE);
         putTiming(values, new RunTiming(15_000_000_000L, 1_000_000_000L, 4, 100_000_000L, 0, false, false));
         values.put("clocks.driftPpm", "0");
         values.put("segmentBytes", Integer.toString(64 << 10));
@@ -74,7 +74,7 @@ final class Options {
 
     private static void putOperatorProfile(Map<String, String> values, OperatorProfile operatorProfile) {
         values.put("spares", Integer.toString(operatorProfile.spares()));
-        values.put("acts", names(operatorProfile.acts()));
+        values.put("acts", names(operatorProfile.actionKinds()));
         values.put("errandEach", Seconds.text(operatorProfile.actionIntervalNanos()));
     }
 
@@ -119,8 +119,8 @@ final class Options {
     }
 
     private static void putNetworkProfile(Map<String, String> values, NetworkProfile networkProfile) {
-        values.put("weather.leastDelay", Seconds.text(networkProfile.leastDelayNanos()));
-        values.put("weather.mostDelay", Seconds.text(networkProfile.mostDelayNanos()));
+        values.put("weather.leastDelay", Seconds.text(networkProfile.minDelayNanos()));
+        values.put("weather.mostDelay", Seconds.text(networkProfile.maxDelayNanos()));
         values.put("weather.inOrder", Boolean.toString(networkProfile.inOrder()));
         values.put("weather.loss", Double.toString(networkProfile.loss()));
         values.put("weather.duplication", Double.toString(networkProfile.duplication()));
@@ -135,7 +135,7 @@ final class Options {
         values.put("clientPause", Seconds.text(timing.clientPauseNanos()));
         values.put("sessionPercent", Integer.toString(timing.sessionPercent()));
         values.put("quietTail", Boolean.toString(timing.quietTail()));
-        values.put("stability", Boolean.toString(timing.stability()));
+        values.put("stability", Boolean.toString(timing.checksStability()));
     }
 
     /** All options, in the order in which they are written. */

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 public final class RecordedDecisions implements Decisions {
 
     private final Decisions decisions;
-    private final SortedMap<StepName, ClientStep> steps = new TreeMap<>();
-    private final SortedMap<MessageName, Fate> fates = new TreeMap<>();
+    private final SortedMap<StepKey, ClientStep> steps = new TreeMap<>();
+    private final SortedMap<MessageKey, Fate> fates = new TreeMap<>();
 
     public RecordedDecisions(Decisions decisions) {
         this.decisions = decisions;
@@ -34,7 +34,7 @@ public final class RecordedDecisions implements Decisions {
     @Override
     public Fate fate(int link, int kind, long number) {
         Fate fate = decisions.fate(link, kind, number);
-        fates.put(new MessageName(link, kind, number), fate);
+        fates.put(new MessageKey(link, kind, number), fate);
         return fate;
     }
 
@@ -42,7 +42,7 @@ public final class RecordedDecisions implements Decisions {
     public ClientStep step(int client, long number) {
         ClientStep step = decisions.step(client, number);
         if (number < FIRST_LIVENESS_STEP && step.server() > 0) {
-            steps.put(new StepName(client, number), step);
+            steps.put(new StepKey(client, number), step);
         }
         return step;
     }
@@ -59,12 +59,12 @@ public final class RecordedDecisions implements Decisions {
     }
 
     /** Whether the run requested this step. */
-    boolean hasDecided(StepName step) {
+    boolean hasDecided(StepKey step) {
         return steps.containsKey(step);
     }
 
     /** Whether the run requested the fate of this message. */
-    boolean hasDecided(MessageName message) {
+    boolean hasDecided(MessageKey message) {
         return fates.containsKey(message);
     }
 }

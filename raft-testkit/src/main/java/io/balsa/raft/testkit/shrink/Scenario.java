@@ -34,8 +34,8 @@ public record Scenario(
         Plan plan,
         List<ScheduledFault> scheduledFaults,
         List<AdminAction> adminActions,
-        SortedMap<StepName, ClientStep> steps,
-        SortedMap<MessageName, Fate> fates) {
+        SortedMap<StepKey, ClientStep> steps,
+        SortedMap<MessageKey, Fate> fates) {
 
     /** The maps and lists are copied. */
     public Scenario {
@@ -61,12 +61,12 @@ public record Scenario(
     }
 
     /** Returns a copy with these client steps. */
-    public Scenario withSteps(SortedMap<StepName, ClientStep> others) {
+    public Scenario withSteps(SortedMap<StepKey, ClientStep> others) {
         return new Scenario(expects, plan, scheduledFaults, adminActions, others, fates);
     }
 
     /** Returns a copy with these message fates. */
-    public Scenario withFates(SortedMap<MessageName, Fate> others) {
+    public Scenario withFates(SortedMap<MessageKey, Fate> others) {
         return new Scenario(expects, plan, scheduledFaults, adminActions, steps, others);
     }
 
@@ -100,7 +100,7 @@ public record Scenario(
 
         @Override
         public Fate fate(int link, int kind, long number) {
-            Fate fate = fates.get(new MessageName(link, kind, number));
+            Fate fate = fates.get(new MessageKey(link, kind, number));
             return fate != null ? fate : seeded.fate(link, kind, number);
         }
 
@@ -111,7 +111,7 @@ public record Scenario(
             if (number >= Decisions.FIRST_LIVENESS_STEP) {
                 return drawn;
             }
-            return steps.getOrDefault(new StepName(client, number), new ClientStep(drawn.pauseNanos(), -1, 0));
+            return steps.getOrDefault(new StepKey(client, number), new ClientStep(drawn.pauseNanos(), -1, 0));
         }
     }
 }

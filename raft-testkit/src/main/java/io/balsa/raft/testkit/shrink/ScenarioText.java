@@ -54,8 +54,8 @@ public final class ScenarioText {
 
     private final List<ScheduledFault> scheduledFaults = new ArrayList<>();
     private final List<AdminAction> adminActions = new ArrayList<>();
-    private final SortedMap<StepName, ClientStep> steps = new TreeMap<>();
-    private final SortedMap<MessageName, Fate> fates = new TreeMap<>();
+    private final SortedMap<StepKey, ClientStep> steps = new TreeMap<>();
+    private final SortedMap<MessageKey, Fate> fates = new TreeMap<>();
     private Options options = Options.quiet(0);
     private String expects = "";
 
@@ -84,15 +84,16 @@ public final class ScenarioText {
 
     private static String line(ScheduledFault scheduled) {
         return "strike " + scheduled.number() + " at " + Seconds.text(scheduled.atNanos()) + " " + scheduled.fault()
-                + " of " + actor(scheduled.victim()) + " for " + Seconds.text(scheduled.lastsNanos()) + " chance "
-                + scheduled.chance();
+                + " of " + actor(scheduled.victim()) + " for " + Seconds.text(scheduled.durationNanos()) + " chance "
+                + scheduled.seed();
     }
 
     private static String line(AdminAction adminAction) {
-        return "errand " + adminAction.number() + " at " + Seconds.text(adminAction.atNanos()) + " " + adminAction.act()
+        return "errand " + adminAction.number() + " at " + Seconds.text(adminAction.atNanos()) + " "
+                + adminAction.kind()
                 + " of "
-                + actor(adminAction.asked()) + " when " + adminAction.moment() + " within "
-                + Seconds.text(adminAction.withinNanos()) + " chance " + adminAction.chance();
+                + actor(adminAction.target()) + " when " + adminAction.trigger() + " within "
+                + Seconds.text(adminAction.maxFaultDelayNanos()) + " chance " + adminAction.seed();
     }
 
     /** Formats the target of a fault or admin action; 0 stands for the leader. */
@@ -104,19 +105,19 @@ public final class ScenarioText {
         return actor.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(actor);
     }
 
-    private static String line(StepName name, ClientStep step) {
+    private static String line(StepKey name, ClientStep step) {
         return "step " + name.client() + "." + name.number() + " after " + Seconds.text(step.pauseNanos()) + " at "
-                + step.server() + " chance " + step.chance();
+                + step.server() + " chance " + step.seed();
     }
 
-    private static String line(MessageName name, Fate fate) {
+    private static String line(MessageKey name, Fate fate) {
         String which = "fate " + name.link() / SERVERS + "->" + name.link() % SERVERS + " " + kind(name.kind()) + " "
                 + name.number();
         if (fate.lost()) {
             return which + " lost";
         }
         String arrives = which + " after " + Seconds.text(fate.delayNanos());
-        return fate.isRepeated() ? arrives + " again " + Seconds.text(fate.againNanos()) : arrives;
+        return fate.isDuplicated() ? arrives + " again " + Seconds.text(fate.duplicateDelayNanos()) : arrives;
     }
 
     private static String kind(int code) {
@@ -204,7 +205,7 @@ public final class ScenarioText {
     private void step(List<String> words) {
         String[] name = words.get(1).split("\\.", -1);
         steps.put(
-                new StepName(Integer.parseInt(name[0]), Long.parseLong(name[1])),
+                new StepKey(Integer.parseInt(name[0]), Long.parseLong(name[1])),
                 new ClientStep(
                         Seconds.nanos(after("after", words)),
                         Integer.parseInt(after("at", words)),
@@ -214,7 +215,7 @@ public final class ScenarioText {
     private void fate(List<String> words) {
         String[] link = words.get(1).split("->", -1);
         int named = KINDS.indexOf(words.get(2));
-        MessageName name = new MessageName(
+        MessageKey name = new MessageKey(
                 Integer.parseInt(link[0]) * SERVERS + Integer.parseInt(link[1]),
                 named >= 0 ? named : Integer.parseInt(words.get(2)),
                 Long.parseLong(words.get(3)));

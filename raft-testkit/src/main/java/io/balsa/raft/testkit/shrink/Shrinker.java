@@ -175,9 +175,9 @@ public final class Shrinker {
         }
 
         private static Scenario withoutUnasked(Scenario scenario, RecordedDecisions recorder, long endNanos) {
-            SortedMap<StepName, ClientStep> steps = new TreeMap<>(scenario.steps());
+            SortedMap<StepKey, ClientStep> steps = new TreeMap<>(scenario.steps());
             steps.keySet().removeIf(name -> !recorder.hasDecided(name));
-            SortedMap<MessageName, Fate> fates = new TreeMap<>(scenario.fates());
+            SortedMap<MessageKey, Fate> fates = new TreeMap<>(scenario.fates());
             fates.keySet().removeIf(name -> !recorder.hasDecided(name));
             List<ScheduledFault> scheduledFaults = new ArrayList<>(scenario.scheduledFaults());
             scheduledFaults.removeIf(scheduled -> scheduled.atNanos() > endNanos);
@@ -194,10 +194,10 @@ public final class Shrinker {
             if (best.fates().isEmpty()) {
                 return;
             }
-            Plan fair = Options.of(best.plan()).with(NetworkProfile.FAIR).plan();
+            Plan fair = Options.of(best.plan()).with(NetworkProfile.RELIABLE).plan();
             NetworkProfile even = new NetworkProfile(
-                    networkProfile.leastDelayNanos(),
-                    networkProfile.mostDelayNanos(),
+                    networkProfile.minDelayNanos(),
+                    networkProfile.maxDelayNanos(),
                     networkProfile.inOrder(),
                     0,
                     0,
@@ -212,16 +212,16 @@ public final class Shrinker {
             reportProgress(done ? "fewer network faults" : "network faults kept");
         }
 
-        private List<MessageName> faulty() {
+        private List<MessageKey> faulty() {
             return named(this::isFaulty);
         }
 
-        private List<MessageName> ordinary() {
+        private List<MessageKey> ordinary() {
             return named(fate -> !isFaulty(fate));
         }
 
-        private List<MessageName> named(Predicate<Fate> which) {
-            List<MessageName> names = new ArrayList<>();
+        private List<MessageKey> named(Predicate<Fate> which) {
+            List<MessageKey> names = new ArrayList<>();
             best.fates().forEach((name, fate) -> {
                 if (which.test(fate)) {
                     names.add(name);
@@ -231,18 +231,18 @@ public final class Shrinker {
         }
 
         private boolean isFaulty(Fate fate) {
-            return fate.lost() || fate.isRepeated() || fate.delayNanos() > networkProfile.mostDelayNanos();
+            return fate.lost() || fate.isDuplicated() || fate.delayNanos() > networkProfile.maxDelayNanos();
         }
 
-        private Scenario withSteps(List<StepName> names) {
-            SortedMap<StepName, ClientStep> kept = new TreeMap<>(best.steps());
+        private Scenario withSteps(List<StepKey> names) {
+            SortedMap<StepKey, ClientStep> kept = new TreeMap<>(best.steps());
             kept.keySet().retainAll(new TreeSet<>(names));
             return best.withSteps(kept);
         }
 
-        private Scenario withFates(List<MessageName> names, List<MessageName> more) {
-            SortedMap<MessageName, Fate> kept = new TreeMap<>(best.fates());
-            TreeSet<MessageName> all = new TreeSet<>(names);
+        private Scenario withFates(List<MessageKey> names, List<MessageKey> more) {
+            SortedMap<MessageKey, Fate> kept = new TreeMap<>(best.fates());
+            TreeSet<MessageKey> all = new TreeSet<>(names);
             all.addAll(more);
             kept.keySet().retainAll(all);
             return best.withFates(kept);

@@ -52,7 +52,7 @@ public record SweepResult(
         if (!failures.isEmpty()) {
             return Verdict.VIOLATION;
         }
-        return shortfalls().isEmpty() ? Verdict.PASSED : Verdict.SHORT;
+        return shortfalls().isEmpty() ? Verdict.PASSED : Verdict.LOW_COVERAGE;
     }
 
     /** Describes the coverage floors that were missed. */

@@ -7,7 +7,7 @@ public enum Verdict {
     /** An invariant was violated. */
     VIOLATION(1),
     /** No invariant was violated, but coverage was insufficient. */
-    SHORT(2);
+    LOW_COVERAGE(2);
 
     private final int exitCode;
 
@@ -17,5 +17,11 @@ public enum Verdict {
 
     public int exitCode() {
         return exitCode;
+    }
+
+    /** The word that starts a sweep's last line. Scripts may match it, so low coverage keeps its released word. */
+    @Override
+    public String toString() {
+        return this == LOW_COVERAGE ? "SHORT" : name();
     }
 }

@@ -230,7 +230,7 @@ public final class SimulatedNetwork {
 
     private Fate fate(int link, int kind) {
         if (faultFree) {
-            return Fate.arrives(NetworkProfile.FAIR.mostDelayNanos());
+            return Fate.arrives(NetworkProfile.RELIABLE.maxDelayNanos());
         }
         long[] byKind = sent[link];
         if (byKind == null) {
@@ -257,8 +257,8 @@ public final class SimulatedNetwork {
             }
         };
         world.in(delay(link, fate.delayNanos()), arrival);
-        if (fate.isRepeated()) {
-            world.in(fate.againNanos(), arrival);
+        if (fate.isDuplicated()) {
+            world.in(fate.duplicateDelayNanos(), arrival);
         }
     }
 
@@ -278,10 +278,10 @@ public final class SimulatedNetwork {
         }
         long number = ++lastSequence[link];
         world.in(delay(link, fate.delayNanos()), () -> deliver(link, advertised, payload, message, number));
-        if (fate.isRepeated()) {
+        if (fate.isDuplicated()) {
             ByteBuffer copy = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate());
             copy.flip();
-            world.in(fate.againNanos(), () -> {
+            world.in(fate.duplicateDelayNanos(), () -> {
                 if (transports[to] != null && isOpen(link)) {
                     watcher.onRepeated(message);
                 }

@@ -54,7 +54,7 @@ class ClusterRunTest {
         // outcome.
         List<Plan> plans = LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed, 5)
-                        .with(NetworkProfile.FAIR)
+                        .with(NetworkProfile.RELIABLE)
                         .with(Set.of())
                         .with(OperatorProfile.NONE))
                 .filter(plan -> !plan.config().forwardProposals())

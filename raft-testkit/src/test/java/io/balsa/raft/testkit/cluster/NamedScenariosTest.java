@@ -41,7 +41,7 @@ class NamedScenariosTest {
                         .memoryBudget(Plan.MEMORY_BUDGET)
                         .build(),
                 Set.of(),
-                NetworkProfile.FAIR,
+                NetworkProfile.RELIABLE,
                 new RunTiming(40 * SECOND, SECOND, 4, SECOND / 20, 0, false, false),
                 100,
                 new Plan.Sizes(64 << 10, 0),

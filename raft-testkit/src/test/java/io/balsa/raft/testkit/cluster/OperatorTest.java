@@ -28,8 +28,10 @@ class OperatorTest {
     private static Coverage runs(Set<Fault> faults, Set<ActionKind> acts) {
         Coverage coverage = new Coverage();
         for (long seed = 1; seed <= RUNS; seed++) {
-            Plan plan =
-                    Plan.of(seed, 3).with(NetworkProfile.FAIR).with(faults).with(new OperatorProfile(2, acts, OFTEN));
+            Plan plan = Plan.of(seed, 3)
+                    .with(NetworkProfile.RELIABLE)
+                    .with(faults)
+                    .with(new OperatorProfile(2, acts, OFTEN));
 
             RunResult result = new ClusterRun(plan).run();
 

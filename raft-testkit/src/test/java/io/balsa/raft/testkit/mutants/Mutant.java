@@ -100,7 +100,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
 
     private boolean suits(long seed) {
         Plan plan = Plan.of(seed);
-        boolean isLongAndCalm = plan.isGentle() || plan.timing().stability();
+        boolean isLongAndCalm = plan.isGentle() || plan.timing().checksStability();
         if (isLongAndCalm && !of("breaks").contains("L4") && !of("breaks").contains("L6")) {
             return false; // costs several other seeds, for the sake of those two invariants
         }
@@ -112,7 +112,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
             return plan.has(Trait.valueOf(needs));
         }
         return Stream.of(ActionKind.values()).anyMatch(act -> act.name().equals(needs))
-                ? plan.operatorProfile().acts().contains(ActionKind.valueOf(needs))
+                ? plan.operatorProfile().actionKinds().contains(ActionKind.valueOf(needs))
                 : plan.faults().contains(Fault.valueOf(needs));
     }
 

@@ -128,7 +128,7 @@ class SweepTest {
 
         SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> idle, NO_LISTENER).run();
 
-        assertThat(result.verdict()).isEqualTo(Verdict.SHORT);
+        assertThat(result.verdict()).isEqualTo(Verdict.LOW_COVERAGE);
         assertThat(result.shortfalls()).isNotEmpty();
     }
 
@@ -138,7 +138,8 @@ class SweepTest {
         SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NO_LISTENER).run();
 
         assertThat(result.seeds()).isLessThan(3);
-        assertThat(result.seeds() == 0 ? result.verdict() : Verdict.SHORT).isEqualTo(Verdict.SHORT);
+        assertThat(result.seeds() == 0 ? result.verdict() : Verdict.LOW_COVERAGE)
+                .isEqualTo(Verdict.LOW_COVERAGE);
     }
 
     @Test

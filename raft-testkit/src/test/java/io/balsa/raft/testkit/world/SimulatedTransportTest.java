@@ -34,7 +34,7 @@ class SimulatedTransportTest {
 
         private final World world = new World(Draws.stream(1, "ties"), Optional.empty());
         private final SimulatedNetwork network =
-                new SimulatedNetwork(world, new SeededDecisions(Plan.of(1)), NetworkProfile.FAIR, 3, this);
+                new SimulatedNetwork(world, new SeededDecisions(Plan.of(1)), NetworkProfile.RELIABLE, 3, this);
         private final Map<Transport, String> addresses = new HashMap<>();
 
         Simulated() {
