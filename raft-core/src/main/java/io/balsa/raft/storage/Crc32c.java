@@ -18,12 +18,12 @@ final class Crc32c {
         return (int) crc.getValue();
     }
 
-    /** The checksum of a concatenation, given the {@link #shift} for the length of its second part. */
+    /** The checksum of two concatenated byte sequences, from their checksums and the {@link #shift} of the second. */
     static int combine(int first, int second, int shift) {
         return multiply(first, shift) ^ second;
     }
 
-    /** The polynomial x^(8 * bytes). */
+    /** The polynomial x^(8 * bytes). Multiplying by it shifts a checksum past that many bytes. */
     static int shift(int bytes) {
         int result = ONE;
         int square = ONE >>> Byte.SIZE;

@@ -9,9 +9,9 @@ import java.util.SortedSet;
 /**
  * Durable storage for all Raft groups of a host, with one sync for all of them.
  *
- * <p><b>Threads.</b> {@link #open} comes first and {@link #close} last. The host's log thread writes and syncs all groups and
- * calls {@link #collect}. Concurrently, one other thread opens and deletes groups, any thread closes a group, and several
- * read entries and use snapshots, as {@link Storage} describes.
+ * <p><b>Threads.</b> {@link #open} comes first and {@link #close} last. The host's log thread writes and syncs all
+ * groups and calls {@link #collect}. Concurrently with it, a second thread opens and deletes groups, and any thread may
+ * close a group. Several threads read entries and use snapshots, as {@link Storage} describes.
  *
  * <p><b>Errors.</b> After a failed write or sync of shared files, every later write, sync and {@link #checkIntact} must throw.
  */
@@ -33,9 +33,9 @@ public interface HostStorage extends AutoCloseable {
     Optional<Membership> initialMembership(int group);
 
     /**
-     * A view of one group, which is stored once the view is opened. A group has at most one open view. Its {@link Storage#sync}
-     * syncs all groups, and does no I/O if nothing was written since. Opening a deleted group gives an empty log with the new store
-     * id, and the term and vote of the tombstone.
+     * The storage of one group. Opening it creates the group if needed, and only one can be open for a group at a time.
+     * Its {@link Storage#sync} syncs all groups, and does no I/O if nothing was written since the previous sync. A
+     * deleted group reopens with an empty log and the new store id, but keeps its term and vote.
      */
     Storage group(int group);
 
@@ -43,21 +43,21 @@ public interface HostStorage extends AutoCloseable {
     boolean isDeleted(int group);
 
     /**
-     * Makes a tombstone durable, then deletes the group's log and snapshots. The group must be stored and not open. It stays among
-     * the {@link #unfinishedDeletions} until {@link #finishDeletion}.
+     * Deletes a stored group that is not open. First a tombstone with its term and vote becomes durable, then its log
+     * and snapshots are deleted. {@link #unfinishedDeletions} lists the group until {@link #finishDeletion} is called.
      */
     void delete(int group);
 
     /** The deleted groups whose application data may still exist. */
     SortedSet<Integer> unfinishedDeletions();
 
-    /** Durably records that a deleted group's application data is gone. */
+    /** Durably records that a deleted group's application data has been deleted too. */
     void finishDeletion(int group);
 
     /**
-     * Does a bounded amount of garbage collection, between two writes of the log thread.
+     * Does a bounded amount of garbage collection, on the log thread between writes.
      *
-     * @return whether more is due now; otherwise the next call comes within a heartbeat interval
+     * @return whether to call again at once; if false, the next call comes within a heartbeat interval
      */
     boolean collect();
 

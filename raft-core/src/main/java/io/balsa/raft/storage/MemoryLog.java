@@ -83,7 +83,10 @@ final class MemoryLog {
         }
     }
 
-    /** Replaces the log up to this snapshot position. Later entries stay only if the log contains that position. */
+    /**
+     * Discards the entries that a snapshot covers. Later entries stay only if the log contains the snapshot's last
+     * entry.
+     */
     void install(LogPosition snapshot) {
         if (has(snapshot)) {
             compact(snapshot.index());

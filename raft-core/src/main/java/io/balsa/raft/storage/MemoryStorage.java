@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory {@link Storage} for tests and experiments. Once its process exits, the server must never return under
- * the same id, because it has forgotten its vote.
+ * An in-memory {@link Storage} for tests and experiments. The vote is lost when the process exits, so the server must
+ * never be started again under the same id.
  *
  * <p>Within a process, a server can restart on the same store: {@link #close} keeps the contents. {@link #loseUnsynced}
- * simulates a machine crash, and never loses what {@link #open} returned.
+ * simulates a machine crash. The state that {@link #open} returned counts as synced.
  *
  * <p>Memory use is unbounded without snapshots. The two newest snapshots are kept. Committed snapshots and received
  * chunks are durable at once.

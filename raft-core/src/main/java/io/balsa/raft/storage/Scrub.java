@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * The result of one {@link Storage#scrub} step.
  *
- * @param pauseNanos how long to wait before the next step; {@link Long#MAX_VALUE} for ever
- * @param damage any corruption found; reported at every step until it is gone
+ * @param pauseNanos how long to wait before the next step; {@link Long#MAX_VALUE} to stop scrubbing
+ * @param damage any corruption found; reported at every step until the corrupt data is replaced or deleted
  */
 public record Scrub(long pauseNanos, Optional<Damage> damage) {
 
@@ -25,8 +25,8 @@ public record Scrub(long pauseNanos, Optional<Damage> damage) {
      * Corruption in previously written data.
      *
      * @param finding a description for operators
-     * @param lastIndex a snapshot up to this index makes the corrupt data obsolete; 0 if a snapshot is corrupt, which
-     *     any newer one replaces, or one committed again at the same position
+     * @param lastIndex the index that a new snapshot must cover to make the corrupt entries obsolete. It is 0 if the
+     *     corrupt data is a snapshot; a newer snapshot, or another at the same position, then replaces it
      */
     public record Damage(String finding, long lastIndex) {
 

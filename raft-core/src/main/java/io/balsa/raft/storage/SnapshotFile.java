@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One file for a file-set snapshot.
+ * One file of a <em>file-set snapshot</em>: a snapshot that consists of named files instead of a single stream.
  *
  * <p>A name has 1 to 255 ASCII letters, digits and characters of {@code ._-+=}, does not end with a dot and is not a Windows
  * device name. The factories throw {@link IllegalArgumentException} for any other.
@@ -36,7 +36,7 @@ public final class SnapshotFile {
         void accept(ByteBuffer block) throws IOException;
     }
 
-    /** Observes long work on files. */
+    /** Receives progress reports while files are read or copied, and can cancel the work. */
     @FunctionalInterface
     public interface Progress {
 
@@ -104,7 +104,7 @@ public final class SnapshotFile {
         return hasher.finish(name);
     }
 
-    // Wraps unchecked exceptions, which the node would treat as a storage failure and stop on.
+    // Wraps unchecked exceptions, because the node would treat one as a storage failure and stop.
     private InputStream open() throws IOException {
         try {
             return content.open();

@@ -12,8 +12,8 @@ import java.util.List;
 public interface SnapshotSink extends AutoCloseable {
 
     /**
-     * The offset of the next write. Starts above 0 when a transfer resumes. While a file set is received, a write may move
-     * it past content that the storage already has, or back if that content turns out to be corrupt.
+     * The offset of the next write. It starts above 0 when a transfer resumes. While a file set is received, a write
+     * may move it past content that the storage already has, or back if that content turns out to be corrupt.
      */
     long position();
 
@@ -41,7 +41,8 @@ public interface SnapshotSink extends AutoCloseable {
      * Makes the snapshot durable, then atomically visible.
      *
      * @return its metadata
-     * @throws DamagedSnapshotException if a received snapshot differs from its announcement; it is discarded
+     * @throws DamagedSnapshotException if a received snapshot does not match the announced size and checksum; it is
+     *     discarded
      * @throws StorageException on failure
      */
     SnapshotInfo commit();

@@ -10,9 +10,9 @@ import java.util.Optional;
  *
  * <p>One server uses an instance once, from {@link #open} to {@link #close}.
  *
- * <p><b>Threads.</b> The thread that starts the server calls {@code open} first. The log thread, which sees its
- * effects, calls {@link #writeHardState}, {@link #append}, {@link #sync}, {@link #installSnapshot} and
- * {@link #compact}, one at a time. Other threads concurrently call {@link #read} and begin, receive and open snapshots.
+ * <p><b>Threads.</b> The thread that starts the server calls {@code open} first. That call happens before the log
+ * thread calls {@link #writeHardState}, {@link #append}, {@link #sync}, {@link #installSnapshot} and {@link #compact},
+ * which never overlap. Other threads concurrently call {@link #read} and begin, receive and open snapshots.
  * {@code close} comes last, when no other call is running. All methods may block; the consensus thread calls none.
  *
  * <p><b>Errors.</b> An exception from {@code open} prevents startup. One from {@code writeHardState}, {@code append} or
@@ -41,17 +41,18 @@ public interface Storage extends AutoCloseable {
     default void deferSnapshotVerification(long appliedIndex) {}
 
     /**
-     * Asks the coming {@link #open} to discard all snapshots and the log, because a snapshot may hold diverged state. It does so
-     * only if the store has this id and a snapshot, and another voter exists. Identity, term and vote stay, and
-     * {@link StoredState#promised} reports where the log ended. The default does nothing.
+     * Asks the next {@link #open} to discard the log and all snapshots, because a snapshot may hold diverged state. The
+     * request is ignored unless the store has this id, has a snapshot, and is not the only voter's. Identity, term and
+     * vote are kept, and {@link StoredState#promised} reports where the log ended. The default does nothing.
      */
     default void discardOnOpen(long storeId) {}
 
     /**
-     * Records that the synced log replaces everything that corruption destroyed, so that later calls of {@link #open} report
-     * its last entry as {@link StoredState#promised}. Called on the log thread, possibly more than once, and only if the
-     * promised index was {@link Long#MAX_VALUE}. Durable when the next {@link #sync} returns. The default does nothing, so
-     * the node repeats the repair after each restart until its log has an entry of a later term.
+     * Records that a leader has replicated again all entries that corruption destroyed, and that they are synced. Later
+     * calls of {@link #open} then report the log's last entry as {@link StoredState#promised}. Called on the log
+     * thread, possibly more than once, and only if the promised index was {@link Long#MAX_VALUE}. Durable when the next
+     * {@link #sync} returns. The default does nothing, so the node repeats the repair after each restart until its log
+     * has an entry of a later term.
      *
      * @throws StorageException on failure; the server stops
      */
@@ -77,9 +78,9 @@ public interface Storage extends AutoCloseable {
     void append(EntryRun run);
 
     /**
-     * Whether there is disk space for more writes. A storage with a reserve returns false while writes in flight still
-     * fit. The log thread calls this after writing, and about once a second while it returns false. It may write to
-     * probe for space, but must not overwrite existing data.
+     * Whether there is disk space for more writes. A storage that reserves space returns false early, while the writes
+     * in flight still fit. The log thread calls this after writing, and about once a second while it returns false. It
+     * may write to probe for space, but must not overwrite existing data.
      *
      * @return true by default
      * @throws StorageException if the check fails; the server stops
@@ -109,8 +110,8 @@ public interface Storage extends AutoCloseable {
      * Reads appended entries, synced or not, concurrently with writes. If the range is overwritten meanwhile, each run
      * holds either old or new entries, never both; the library checks their terms.
      *
-     * @param from index of the first entry wanted; the storage has it
-     * @param to index of the last entry wanted; the storage may have fewer
+     * @param from index of the first entry wanted, which must have been appended
+     * @param to index of the last entry wanted; the log may end before it
      * @param maxBytes reading stops once the runs reach this size; at least one entry is returned, unless the log now
      *     ends before {@code from}
      * @return runs without a gap, the first beginning at {@code from}, none reaching past {@code to}
@@ -124,7 +125,7 @@ public interface Storage extends AutoCloseable {
      * Begins a local snapshot. Called on the snapshot thread, concurrently with other methods. At most one sink from
      * this method or {@link #receiveSnapshot} is open at a time, and none is used after the storage closes.
      *
-     * @param last the position of the last entry that it will cover; the log has it
+     * @param last the position of the last entry that it will cover, which is in the log
      * @param membershipIndex the log index of {@code membership}
      * @param membership the membership as of {@code last}
      * @throws StorageException on failure
@@ -145,7 +146,7 @@ public interface Storage extends AutoCloseable {
      * Opens a committed snapshot. Called by any thread, concurrently with other methods.
      *
      * @param last the position of the last entry it covers
-     * @return empty if there is no such snapshot, or no longer
+     * @return empty if there is no such snapshot, or it was deleted
      * @throws StorageException if it cannot be opened
      */
     Optional<SnapshotSource> openSnapshot(LogPosition last);
@@ -168,7 +169,7 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Allows discarding entries through this index, which a snapshot covers. The store may keep any of them, but
-     * without a gap. Called on the log thread. Does nothing if they are already gone.
+     * without a gap. Called on the log thread. Does nothing if they were already discarded.
      *
      * @throws StorageException on failure; the server stops
      * @throws IllegalArgumentException if no snapshot that was committed covers them, or the log does not have them
@@ -176,8 +177,9 @@ public interface Storage extends AutoCloseable {
     void compact(long index);
 
     /**
-     * Verifies the next portion of stored data to detect latent corruption, restarting after each full pass. Called on
-     * the load thread between reads, concurrently with other methods. Each result sets the delay before the next step.
+     * Verifies the next portion of stored data to detect latent corruption, restarting after each full pass. Called
+     * between reads on the load thread, which reads entries that are not cached. It runs concurrently with other
+     * methods. Each result sets the delay before the next step.
      *
      * <p>On corruption, the node takes a snapshot and {@linkplain #compact compacts} the log past the corrupt data.
      *

@@ -15,10 +15,10 @@ import java.util.Optional;
  * @param last the position of the last entry; {@code base} if there is none
  * @param termStarts the position of each term's first entry, ascending
  * @param memberships the entries of kind {@link EntryKind#MEMBERSHIP}, ascending
- * @param snapshot the newest intact snapshot; not below {@code base}, and the log contains it or begins after it
- * @param promised the last position that was durable: {@code last}, unless corruption destroyed entries. A server whose
- *     log is behind it stays out of elections until a leader repairs the log. If unknown, the index is
- *     {@link Long#MAX_VALUE} and the term is an upper bound
+ * @param snapshot the newest intact snapshot; its last entry is {@code base} or is in the log
+ * @param promised the last entry that this server may have acknowledged. It equals {@code last} unless corruption
+ *     destroyed entries; the server then stays out of elections until a leader has repaired its log. If the loss is of
+ *     unknown extent, the index is {@link Long#MAX_VALUE} and the term is an upper bound
  */
 public record StoredState(
         NodeIdentity identity,

@@ -102,7 +102,7 @@ class EntryRunEncodingTest {
     }
 
     @Test
-    @DisplayName("is refused with a byte too many")
+    @DisplayName("is refused with a trailing byte")
     void refusesAByteTooMany() {
         byte[] longer = Arrays.copyOf(golden().array(), golden().capacity() + 1);
 
@@ -127,10 +127,10 @@ class EntryRunEncodingTest {
         "16, 8, 0000000000000000, term is 0",
         "16, 8, 8000000000000000, term is negative",
         "24, 1, 04, kind is unknown",
-        "24, 1, ff, kind is far off",
+        "24, 1, ff, kind is 255",
         "25, 3, 000000, no entries",
         "25, 3, 000001, payloads end before the run does",
-        "25, 3, 000003, payload is taken for a table",
+        "25, 3, 000003, table overlaps the payload",
         "25, 3, ffffff, table is longer than the run",
         "28, 4, 00000003, payload ends after the next one",
         "28, 4, ffffffff, payload ends before it begins",

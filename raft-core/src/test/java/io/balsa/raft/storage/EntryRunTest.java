@@ -113,7 +113,7 @@ class EntryRunTest {
     }
 
     @ParameterizedTest(name = "entry {0} of 10..13 is refused")
-    @DisplayName("has no entry out of its bounds")
+    @DisplayName("refuses an index out of bounds")
     @CsvSource({"9", "14", "0", "-1", "9223372036854775807", "4294967306"})
     void hasNoEntryOutOfBounds(long index) {
         assertThat(RUN.contains(index)).isFalse();

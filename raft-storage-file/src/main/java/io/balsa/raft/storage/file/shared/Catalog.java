@@ -20,21 +20,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The groups' terms, votes, log bases and tombstones. They are kept outside the shared log, so that its corruption cannot erase
- * them. Thread-safe. Changes gather in memory and become durable together; only a commit waits for the disk.
+ * The groups' terms, votes, log bases and tombstones. They are kept outside the shared log, so that its corruption
+ * cannot erase them. Thread-safe. Changes are buffered in memory, and a commit makes them durable together as a new
+ * version. Only a commit waits for the disk.
  */
 public final class Catalog implements Closeable {
 
     private final long storeId;
     private final long slackBytes;
     private final FailureLatch latch;
-    private final CatalogFiles files; // also the lock for I/O, taken before this object's
+    private final CatalogFiles files; // also the lock for I/O; acquire it before this object's lock
     private final Map<Integer, CatalogEntry> entries;
     private final SortedSet<Integer> changed = new TreeSet<>();
     private final Set<Integer> created = new TreeSet<>();
     private final SortedSet<Integer> deleting = new ConcurrentSkipListSet<>();
     private long nextVersion;
-    private long imageBytes; // an upper bound
+    private long imageBytes; // an upper bound on the size of all entries
     private WalMark start;
     private volatile WalMark synced;
     private volatile long durableVersion;
@@ -103,7 +104,7 @@ public final class Catalog implements Closeable {
         synced = mark;
     }
 
-    /** Grows the files before a group is added, so that all entries always fit without new disk space. */
+    /** Grows the files before a group is added, so that later changes never need more disk space. */
     void reserve(CatalogEntry entry) {
         int bytes = entry.encode().length + WalHeader.ALIGNMENT;
         write(() -> {
@@ -132,12 +133,12 @@ public final class Catalog implements Closeable {
         }
     }
 
-    /** Makes all changes and the log's marks durable. */
+    /** Makes all changes durable, along with the log's start and its synced position. */
     void commitAll() {
         write(this::planChanges);
     }
 
-    /** Like {@link #commitAll}, but replaces both copies. */
+    /** Like {@link #commitAll}, but writes both copies afresh instead of appending to them. */
     void rewrite() {
         write(() -> planImage(0));
     }

@@ -19,8 +19,9 @@ import java.util.Optional;
  * @param epoch log records with another epoch are ignored. It increases whenever the whole log is dropped, across
  *     deletions too
  * @param base the log begins after this position
- * @param promised how far the log reached before it lost entries; otherwise zero
+ * @param promised the log's last position before corruption destroyed entries; zero if none were lost
  * @param syncedSnapshot the index of a snapshot whose name is known to be durable, or {@link #DISCARDING}
+ * @param replica the group's identity and initial membership on this host; empty if the group was deleted
  */
 public record CatalogEntry(
         int id,
@@ -32,7 +33,10 @@ public record CatalogEntry(
         long syncedSnapshot,
         Optional<IdentityFile> replica) {
 
-    /** A value of {@code syncedSnapshot}: the log was discarded, and the snapshots must still be set aside. */
+    /**
+     * A value of {@code syncedSnapshot}: the log was discarded, and the snapshots must still be renamed so that
+     * recovery ignores them.
+     */
     static final long DISCARDING = Long.MAX_VALUE;
 
     private static final int FIXED_BYTES = 66;
@@ -72,6 +76,7 @@ public record CatalogEntry(
         return new CatalogEntry(id, state, hardState, epoch, next, promised, syncedSnapshot, replica);
     }
 
+    /** Drops the whole log, by starting a new epoch. The new log begins after this position. */
     CatalogEntry restartedAfter(LogPosition next) {
         return new CatalogEntry(id, state, hardState, epoch + 1, next, promised, syncedSnapshot, replica);
     }
@@ -80,6 +85,7 @@ public record CatalogEntry(
         return new CatalogEntry(id, state, hardState, epoch, base, next, syncedSnapshot, replica);
     }
 
+    /** Raises {@code promised} to this position, unless it is already as up-to-date. */
     CatalogEntry promising(LogPosition last) {
         return promised.isAtLeastAsUpToDateAs(last) ? this : withPromised(last);
     }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the catalog's two copies. The caller holds a lock.
  *
- * <p>A write is planned as a queue of steps. A simulator may re-enter during a sync, where a real thread would wait for the lock;
- * the inner call then finishes the outer one's steps.
+ * <p>A write is queued as a sequence of steps, which {@link #finish} runs. This is for the single-threaded simulator:
+ * it may start a second write during a sync, where a real thread would wait for the lock. The nested call then first
+ * runs the remaining steps of the outer one.
  */
 final class CatalogFiles implements Closeable {
 
@@ -33,7 +34,7 @@ final class CatalogFiles implements Closeable {
     private final Deque<IoStep> steps = new ArrayDeque<>();
     private int position;
 
-    /** Orders the copies so that the one that recovery read is replaced last. */
+    /** Creates the writer. The copy that recovery read is replaced last, because the other may be stale or corrupt. */
     CatalogFiles(Disk disk, FileWatch watch, String recovered) {
         this.disk = disk;
         this.watch = watch;
@@ -77,7 +78,7 @@ final class CatalogFiles implements Closeable {
             try {
                 step.run();
             } catch (IOException e) {
-                if (step.equals(steps.peek())) { // otherwise an inner call has synced the file and closed it
+                if (step.equals(steps.peek())) { // otherwise a nested call has already synced and closed the file
                     throw e;
                 }
             }

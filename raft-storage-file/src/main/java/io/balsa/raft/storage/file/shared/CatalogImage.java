@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * @param start where the shared log begins
  * @param synced the log is durable at least up to here
- * @param file the copy that it was read from
+ * @param file the name of the copy that was read
  */
 public record CatalogImage(
         long version, WalMark start, WalMark synced, SortedMap<Integer, CatalogEntry> entries, String file) {
@@ -59,7 +59,7 @@ public record CatalogImage(
         }
     }
 
-    /** One of the two files; one that is missing or has a read error is empty. */
+    /** The bytes of one of the catalog's two files. They are empty if the file is missing or unreadable. */
     record Copy(String name, ByteBuffer bytes, long storeId) {
 
         static Copy read(Disk disk, String name, long storeId) throws IOException {

@@ -41,13 +41,17 @@ final class GroupDirectories {
         return exists(group) ? of(group).list() : List.of();
     }
 
-    /** Creates the group's directory. This syncs the shared one, so a failure must count as a failure of the log. */
+    /**
+     * Creates the group's directory. This syncs the store's directory, so the caller must treat a failure like a failed
+     * sync of the log.
+     */
     void create(int group) throws IOException {
         if (!exists(group)) {
             try {
                 of(group).createDirectory();
             } catch (IOException e) {
-                // If the directory exists, it was the sync that failed, and a second one could falsely succeed.
+                // If the directory exists, the sync failed. That must not count as a full disk, because a retried sync
+                // could falsely succeed.
                 throw disk.isFull(e) && !disk.list().contains(SharedNames.directory(group))
                         ? new DiskFullException(e)
                         : e;

@@ -10,8 +10,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locations of one group's live entries in the shared log. The index exists while the group is stored, open or not.
- * Thread-safe; no method does I/O. The group's epoch changes only under this lock, together with the runs.
+ * The locations of one group's live entries in the shared log. The index exists as long as the group is stored, even
+ * while it is closed. Thread-safe; no method does I/O. The group's epoch changes only under this lock, together with
+ * the runs.
  */
 public final class GroupIndex {
 
@@ -27,7 +28,7 @@ public final class GroupIndex {
     private long liveBytes;
     private long lastOffset = -1;
     private long catalogVersion;
-    private @Nullable WalRun corrupt; // the one with the highest index
+    private @Nullable WalRun corrupt; // the corrupt run with the highest index
 
     GroupIndex(int id, Catalog catalog, WalSegments segments, Set<Integer> suspects, ReplayedLog log) {
         this.id = id;
@@ -58,7 +59,9 @@ public final class GroupIndex {
         return liveBytes;
     }
 
-    /** The group's writes are durable once this offset and {@link #catalogVersion} are. */
+    /**
+     * The offset of the group's last record. Its writes are durable once that record and {@link #catalogVersion} are.
+     */
     synchronized long lastOffset() {
         return lastOffset;
     }
@@ -136,7 +139,7 @@ public final class GroupIndex {
         return index <= base.index() || index > lastIndex() ? Optional.empty() : Optional.of(runs.get(rowOf(index)));
     }
 
-    /** The runs for a read, all from one state of the log. */
+    /** The runs that hold these entries, looked up atomically. */
     synchronized List<WalRun> find(long from, long to, int maxBytes) {
         List<WalRun> found = new ArrayList<>();
         if (from < 1 || from > Math.min(to, lastIndex())) {
@@ -168,7 +171,7 @@ public final class GroupIndex {
         return Optional.empty();
     }
 
-    /** Switches to a copy, unless the group was deleted or its log dropped meanwhile. */
+    /** Points the index at the collector's copy of a run, unless the group was deleted or its log dropped meanwhile. */
     synchronized void move(WalRun from, WalRun to) {
         if (isLive(from)) {
             runs.set(rowOf(from.first()), to);
@@ -198,7 +201,7 @@ public final class GroupIndex {
         return !runs.isEmpty() && runs.get(rowOf(run.first())).offset() == run.offset();
     }
 
-    /** The last row that begins at or before the index, or 0. */
+    /** The position in {@code runs} of the last run that begins at or before this log index; 0 if there is none. */
     private int rowOf(long index) {
         int low = 0;
         int high = runs.size() - 1;

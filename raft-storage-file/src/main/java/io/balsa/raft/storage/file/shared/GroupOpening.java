@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reconciles one group's log with its snapshots. Reopening a group that needs no change syncs nothing. */
+/**
+ * Opens one group: reconciles its log with its snapshots, and repairs corruption. If nothing has to change, it does not
+ * sync.
+ */
 final class GroupOpening {
 
     private final SharedStore store;
@@ -102,6 +105,7 @@ final class GroupOpening {
         }
     }
 
+    /** The corruption to report if no intact snapshot covers the entries before the log's start. */
     static Optional<CorruptionException> uncovered(
             Disk directory, long baseIndex, Optional<SnapshotInfo> newest, List<CorruptionException> corrupt) {
         if (newest.map(SnapshotInfo::index).orElse(0L) >= baseIndex) {
@@ -197,8 +201,8 @@ final class GroupOpening {
     }
 
     /**
-     * Whether this node is the only voter. A log under repair had other voters, but may have lost the entry that names
-     * them.
+     * Whether this node is the only voter. False during a repair: one starts only if there are other voters, but the
+     * entry that names them may be among those lost.
      */
     private boolean isSoleVoter() throws IOException {
         return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newest());

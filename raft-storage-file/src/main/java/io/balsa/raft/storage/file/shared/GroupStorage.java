@@ -240,8 +240,8 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
     }
 
     /**
-     * Records that this snapshot's name is durable, which saves the next opening a directory sync. The record is not
-     * synced here.
+     * Notes in the catalog that this snapshot's directory entry is durable, so that the next open need not sync the
+     * directory. Does not commit the catalog.
      */
     private void recordSnapshot(long index) {
         if (index > store.catalog.entry(id).syncedSnapshot()) {
@@ -299,7 +299,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public void allowFileSets() {
-        // Every release that reads a shared store reads file sets.
+        // Nothing to upgrade: every release that supports shared stores also supports file sets.
     }
 
     private Opened requireOpen() {

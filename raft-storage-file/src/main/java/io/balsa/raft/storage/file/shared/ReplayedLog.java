@@ -40,7 +40,7 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
         return runs.stream().skip(intactPrefix().runs.size()).findFirst();
     }
 
-    /** Drops what a snapshot covers, if the log contains its last entry. */
+    /** The log without the entries that a snapshot covers; unchanged unless it contains the snapshot's last entry. */
     ReplayedLog compactedBy(Optional<SnapshotInfo> snapshot) {
         return snapshot.map(SnapshotInfo::last)
                 .filter(last -> last.index() > base.index() && contains(last))

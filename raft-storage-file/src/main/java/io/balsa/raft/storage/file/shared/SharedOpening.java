@@ -163,14 +163,16 @@ public final class SharedOpening {
         return store;
     }
 
-    /** Returns the usable part of a group's log, and notes in the catalog how far the log reached if that is less. */
+    /**
+     * Returns the usable part of a group's log, and, if entries were lost, records the log's former end in the catalog.
+     */
     private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
         ReplayedLog found = replay.logOf(group);
         if (replay.unattributed().isEmpty() && found.firstBroken().isEmpty()) {
             return found;
         }
         Optional<SnapshotInfo> snapshot = directories.findSnapshots(group, 0).newest();
-        // A log under repair had other voters, but may have lost the entry that names them.
+        // A repair starts only if there are other voters, but the entry that names them may be among those lost.
         boolean repairing = Stream.concat(Stream.of(found.last()), snapshot.map(SnapshotInfo::last).stream())
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
         boolean repairable = parts.settings().repairFromPeers()
@@ -223,7 +225,7 @@ public final class SharedOpening {
                     file.writeAll(ByteBuffer.allocate(WalHeader.BYTES), WalMark.positionOf(offset));
                 }
             }
-            if (replay.hasBadBlockAfterEnd()) { // a later append to part of it would fail
+            if (replay.hasBadBlockAfterEnd()) { // writing to part of a bad block would fail
                 long size = file.size();
                 file.truncate(end.position() + WalHeader.BYTES);
                 file.preallocate(size);
@@ -238,8 +240,8 @@ public final class SharedOpening {
     }
 
     /**
-     * Rewrites and syncs a range. After a failed sync, it may be in the page cache although no later sync would write
-     * it.
+     * Rewrites and syncs a range of a file. After a failed sync, the page cache may hold data that is marked clean but
+     * never reached the disk, so another sync alone would not write it.
      */
     private void rewrite(String name, long from, long to) throws IOException {
         try (DiskFile file = disk.open(name)) {
@@ -254,8 +256,8 @@ public final class SharedOpening {
     }
 
     /**
-     * Deletes the segments before the log's start, or sets them aside while a group has lost an unknown number of
-     * entries.
+     * Deletes the segments before the log's start, or keeps them under another name while a group is repairing a loss
+     * of unknown extent.
      */
     private void removeSegmentsBefore(int first) throws IOException {
         boolean repairing = !catalog.groups(group -> group.promised().index() == Long.MAX_VALUE

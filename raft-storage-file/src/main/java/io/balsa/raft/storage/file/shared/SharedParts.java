@@ -5,5 +5,5 @@ import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.directory.FileWatch;
 import io.balsa.raft.storage.file.directory.Settings;
 
-/** The directory of a shared store, with its owner, settings and health. */
+/** The objects that all classes of an open shared store use: its directory, owner, settings and failure detection. */
 public record SharedParts(Disk disk, NodeIdentity host, Settings settings, FailureLatch latch, FileWatch watch) {}

@@ -34,7 +34,7 @@ public final class SharedScrubber implements Closeable {
     private @Nullable GroupStorage snapshotOwner;
     private long position;
     private long generation; // the snapshots' generation when this one was opened
-    private long catalogDueNanos; // decreases by each pause
+    private long catalogDueNanos; // the time until the catalog is read again
 
     SharedScrubber(SharedStore store) {
         this.store = store;
@@ -42,8 +42,8 @@ public final class SharedScrubber implements Closeable {
     }
 
     /**
-     * Returns the nanoseconds until the next step. A small file counts as a minimum size, which limits how often files
-     * are opened.
+     * Verifies the next portion, and returns the nanoseconds until the next step. Each step is charged a minimum number
+     * of bytes, so that small files are not opened too often.
      */
     public long step() throws IOException {
         long bytesPerSecond = store.parts.settings().scrubBytesPerSecond();
@@ -100,7 +100,7 @@ public final class SharedScrubber implements Closeable {
             }
             more = false;
         } finally {
-            scan.close(); // an open handle would keep a collected segment's space
+            scan.close(); // an open handle would keep a deleted segment's disk space allocated
         }
         long bytes = position - from;
         if (!more) {

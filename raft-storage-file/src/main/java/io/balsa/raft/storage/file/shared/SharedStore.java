@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.slf4j.LoggerFactory;
 
-/** An open shared store: its files and the groups in them. Threads are as {@link HostStorage} describes. */
+/** An open shared store: its files and the groups in them. {@link HostStorage} specifies which threads use it. */
 public final class SharedStore implements Closeable {
 
     private static final int MAX_GROUPS_TO_COMPACT = 256;
@@ -135,7 +135,7 @@ public final class SharedStore implements Closeable {
                 "cannot " + action + " in " + parts.disk() + ": " + IoErrors.reasonOf(cause), cause);
     }
 
-    /** Logs corruption, which may belong to no group that could report it. */
+    /** Logs corruption. The store logs it itself, because it may not belong to any open group. */
     void report(String finding) {
         LoggerFactory.getLogger("io.balsa.raft")
                 .warn(
@@ -159,7 +159,10 @@ public final class SharedStore implements Closeable {
         return groups;
     }
 
-    /** The largest open groups, if together they exceed the limit. Closed groups cannot compact, so they do not count. */
+    /**
+     * The largest open groups, if all open groups together exceed the limit. Closed groups cannot compact, so they do
+     * not count.
+     */
     public List<Integer> groupsToCompact(long maxLiveBytes) {
         long limit = writer.isFull() ? Math.min(maxLiveBytes, parts.settings().segmentBytes() / 2) : maxLiveBytes;
         if (segments.totalLiveBytes() <= limit) {

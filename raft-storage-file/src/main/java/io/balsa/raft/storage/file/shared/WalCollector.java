@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Frees the oldest segment by copying its live runs to the end of the log. Only the oldest may go: a later one may hold the record
- * that truncated an earlier one's entries. Runs on the log thread, so no append comes between choosing a run and copying it.
+ * Frees the oldest segment by copying its live runs to the end of the log. Segments are freed strictly in order,
+ * because a later one may hold the record that truncated an earlier one's entries. Runs on the log thread, so no append
+ * comes between choosing a run and copying it.
  */
 public final class WalCollector {
 
@@ -28,8 +29,8 @@ public final class WalCollector {
     }
 
     /**
-     * Schedules collection up to this segment, which reveals the groups with corrupt entries in it. Any thread may call
-     * it.
+     * Schedules the collection of all segments through this one. Copying their runs shows which groups have corrupt
+     * entries. Any thread may call it.
      */
     void onCorruptSegment(int segment) {
         store.segments.onCorrupt(segment);
@@ -40,15 +41,15 @@ public final class WalCollector {
         catalogCorrupt.set(true);
     }
 
-    /** Does a bounded amount of collection, and returns whether more is due. */
+    /** Does a bounded amount of collection, and returns whether more is needed at once. */
     public boolean step() {
         store.writer.allowProbe();
         if (catalogCorrupt.getAndSet(false)) {
             store.catalog.rewrite();
         }
         int segmentBytes = store.parts.settings().segmentBytes();
-        long budget =
-                Math.min(STEP_BYTES, segmentBytes / 4) + 2 * store.writer.takeAppendedBytes(); // outpaces the appends
+        long budget = Math.min(STEP_BYTES, segmentBytes / 4)
+                + 2 * store.writer.takeAppendedBytes(); // collect faster than the groups append
         while (budget > 0 && isDue()) {
             WalSegments.Sealed oldest = store.segments.sealed().get(0);
             if (store.segments.liveBytes(oldest.number()) == 0) {

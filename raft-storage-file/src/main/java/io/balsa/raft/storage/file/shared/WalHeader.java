@@ -27,7 +27,10 @@ record WalHeader(WalMark at, long synced, long catalogVersion, int length, int b
         return BYTES + aligned(bodyBytes);
     }
 
-    /** A checksum that bytes of another store, or a client's payload, do not match. */
+    /**
+     * A checksum salted with the store id, so that another store's record or a client's payload cannot pass for a
+     * header.
+     */
     static int checksum(long salt, ByteBuffer bytes) {
         return new HeaderChecksum(salt).of(bytes.duplicate());
     }

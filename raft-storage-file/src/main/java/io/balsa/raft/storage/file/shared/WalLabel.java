@@ -5,8 +5,8 @@ import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
 
 /**
- * Describes the contents of a record in the shared log. A run's label is stored twice: in its header and in a later
- * summary.
+ * Describes the contents of a record in the shared log. A run's label is stored twice: in its record's header and in a
+ * later summary record. Recovery can therefore tell which group a corrupt record belonged to.
  */
 record WalLabel(int kind, int group, int epoch, long first, int count, long term, boolean membership) {
 

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 /**
  * One pass over the shared log, which finds each group's runs and the log's end. Writes nothing.
  *
- * <p>An invalid record ends the log, unless the catalog or a later header shows that it was synced. In that case it is
- * corrupt, and is replayed without a body, using the label from its header or from a summary. If both labels are lost,
- * the gap in the sequence numbers reveals the run, but not its group.
+ * <p>An invalid record is a torn write and ends the log, unless the catalog or a later header shows that it was synced.
+ * In that case it is corrupt, and is replayed without a body, using the label from its header or from a summary. If
+ * both labels are lost, a gap in the sequence numbers shows that a run is missing, but not from which group.
  */
 final class WalReplay {
 
@@ -33,10 +33,11 @@ final class WalReplay {
     private final CatalogImage catalog;
     private final WalScan scan;
     private final Map<Integer, NavigableMap<Long, WalRun>> runs = new HashMap<>();
-    private final NavigableMap<Integer, Pending> pending = new TreeMap<>(); // keyed by sequence minus "applied"
+    private final NavigableMap<Integer, Pending> pending =
+            new TreeMap<>(); // keyed by sequence number, relative to "applied"
     private final List<WalSegments.Sealed> sealed = new ArrayList<>();
     private final List<Long> tornHeaders = new ArrayList<>();
-    private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first of each segment
+    private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first in each segment
     private List<WalLabel> unsummarized = List.of();
     private Optional<CorruptionException> unattributed = Optional.empty();
     private WalMark end;
@@ -196,7 +197,7 @@ final class WalReplay {
                 disk, SharedNames.segment(WalMark.segmentOf(offset)), WalMark.positionOf(offset), 0, problem);
     }
 
-    /** A group's log as the records give it, possibly with gaps and corrupt runs. */
+    /** A group's replayed log, possibly with gaps and corrupt runs. */
     ReplayedLog logOf(CatalogEntry group) {
         return new ReplayedLog(
                         group.base(),
@@ -215,6 +216,9 @@ final class WalReplay {
         return corruption;
     }
 
+    /**
+     * Whether a record was written under a later catalog version than the one recovered, so catalog changes were lost.
+     */
     boolean needsNewerCatalog() {
         return catalogVersion > catalog.version();
     }

@@ -9,8 +9,8 @@ import io.balsa.raft.storage.file.io.Corruption;
 /**
  * The location of a run in the shared log.
  *
- * @param count how many of the record's entries were not truncated since
- * @param length of the record's body; 0 if that is known to be corrupt
+ * @param count the number of the record's entries that have not been truncated
+ * @param length the size of the record's body in bytes; 0 if the body is known to be corrupt
  */
 record WalRun(long first, int count, long term, boolean membership, long offset, int length) {
 

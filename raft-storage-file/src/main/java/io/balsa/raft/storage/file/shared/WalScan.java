@@ -11,7 +11,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the shared log's records through a window. Missing segments read as empty. Not thread-safe. */
+/** Reads the shared log's records through a read buffer. Missing segments read as empty. Not thread-safe. */
 final class WalScan implements Closeable {
 
     private static final int WINDOW_BYTES = 256 * 1024;

@@ -116,7 +116,7 @@ final class WalSegments implements Closeable {
         }
     }
 
-    /** Forgets the oldest segment, after any read in progress. */
+    /** Closes and stops tracking the oldest segment. Waits for any read in progress. */
     synchronized void retire(int segment) throws IOException {
         firstSegment = segment + 1;
         sealed.remove(segment);

@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The disk space that the shared log holds back: a retired segment for reuse, a reserve for writes in flight, one for elections, and a
- * segment's worth for snapshots and the collector's copies. The writer's lock guards it.
+ * Manages the disk space that the shared log keeps in reserve. There is one retired segment for reuse, and three
+ * reserve files: one for writes in flight, one for a new leader's first entries, and one of about a segment's size for
+ * snapshots and the collector's copies. Guarded by the writer's lock.
  */
 final class WalSpace {
 
@@ -48,7 +49,10 @@ final class WalSpace {
         return full;
     }
 
-    /** Allows another probe. Thousands of groups ask for space, so a failed probe is cached until this call. */
+    /**
+     * Makes the next check look for free space again. Until this call a full disk is cached, because thousands of
+     * groups may check.
+     */
     void allowProbe() {
         if (full) {
             probed = false;
@@ -64,7 +68,7 @@ final class WalSpace {
         return forElections.ensure() && (!segments.hasSealed() || forCopies.ensure()) && forWrites.ensure();
     }
 
-    /** Runs an allocation for a record of this kind, releasing held space until it succeeds. */
+    /** Runs an allocation for a record of this kind, releasing reserves until it succeeds. */
     void allocate(int kind, IoStep allocation) throws IOException {
         while (true) {
             try {

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Appends all groups' records to the shared log through one buffer. The log thread appends; a thread that reopens a group may
- * sync. The state is consistent at every sync, where a simulator may re-enter.
+ * Appends all groups' records to the shared log through one buffer. The log thread appends; a thread that reopens a
+ * group may sync. The single-threaded simulator may call this class again from within a sync, so the state must be
+ * consistent before each one.
  */
 final class WalWriter implements Closeable {
 
@@ -77,7 +78,9 @@ final class WalWriter implements Closeable {
         }
     }
 
-    /** Makes this catalog version durable before any later record, and by the next sync. */
+    /**
+     * Requires this catalog version to be durable before any later record is written, and before the next sync returns.
+     */
     void require(long catalogVersion) {
         requiredVersion.accumulateAndGet(catalogVersion, Math::max);
     }
@@ -166,8 +169,8 @@ final class WalWriter implements Closeable {
     }
 
     /**
-     * Ends the active segment. The next one must be durable already, and the end record is synced before that is
-     * written to.
+     * Ends the active segment. The next segment's file must already be durable. The end record is synced before
+     * anything is written to that file.
      */
     private void seal() throws IOException {
         summarize();
@@ -248,7 +251,7 @@ final class WalWriter implements Closeable {
         try {
             file.force();
         } catch (IOException e) {
-            if (WalMark.segmentOf(synced) <= target.segment()) { // otherwise an inner call has sealed and closed it
+            if (WalMark.segmentOf(synced) <= target.segment()) { // otherwise a nested call has sealed the segment
                 throw e;
             }
         }
@@ -292,7 +295,7 @@ final class WalWriter implements Closeable {
         });
     }
 
-    /** Prepares a clean close. */
+    /** Releases the reserves, writes the last summary and syncs, before a clean close. */
     void finish() {
         locked(() -> {
             space.releaseAll();

@@ -1,3 +1,11 @@
-/** Internal: the write-ahead log and catalog that all groups of a host share (format 3). */
+/**
+ * Internal: the write-ahead log (WAL) and catalog that all groups of a host share (format 3, specified in
+ * {@code docs/storage-shared.md}). {@code SharedStore} is the entry point.
+ *
+ * <p>Each log record holds one <em>run</em> of a group's entries, and a <em>label</em> that says which. A run is
+ * <em>live</em> until it is truncated or compacted, and the <em>collector</em> frees old segments by copying their live
+ * runs to the end of the log. A segment is <em>sealed</em> once it is no longer written to. The <em>catalog</em> holds
+ * each group's term, vote and <em>base</em>, the position before its first entry.
+ */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file.shared;
