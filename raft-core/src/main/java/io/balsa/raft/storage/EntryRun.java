@@ -112,23 +112,23 @@ public final class EntryRun {
         }
         // A valid checksum does not rule out a faulty sender, so check every offset before it is used.
         EntryRun decoded = new EntryRun(run);
-        decoded.checkShape();
+        decoded.checkLayout();
         return decoded;
     }
 
-    private void checkShape() {
-        boolean shaped = firstIndex >= 1
+    private void checkLayout() {
+        boolean valid = firstIndex >= 1
                 && term >= 1
                 && count >= 1
                 && firstIndex <= Long.MAX_VALUE - count
                 && payloadsAt() <= encoded.limit()
                 && payloadsAt() + endOf(count - 1) == encoded.limit();
-        for (int i = 0, end = 0; shaped && i < count; i++) {
+        for (int i = 0, end = 0; valid && i < count; i++) {
             int start = end;
             end = endOf(i);
-            shaped = start <= end;
+            valid = start <= end;
         }
-        if (!shaped) {
+        if (!valid) {
             throw new IllegalArgumentException("inconsistent run of entries");
         }
     }
@@ -200,7 +200,7 @@ public final class EntryRun {
 
     /** Payload of the entry at {@code index}, as a read-only view. */
     public ByteBuffer payload(long index) {
-        int i = offsetOf(index);
+        int i = ordinalOf(index);
         return encoded.slice(payloadsAt() + startOf(i), endOf(i) - startOf(i)).asReadOnlyBuffer();
     }
 
@@ -211,13 +211,13 @@ public final class EntryRun {
      * @return {@code view}
      */
     public ByteBuffer showPayload(long index, ByteBuffer view) {
-        int i = offsetOf(index);
+        int i = ordinalOf(index);
         return view.limit(payloadsAt() + endOf(i)).position(payloadsAt() + startOf(i));
     }
 
     /** Payload of the entry at {@code index}, as a copy. */
     public byte[] copyOfPayload(long index) {
-        int i = offsetOf(index);
+        int i = ordinalOf(index);
         byte[] copy = new byte[endOf(i) - startOf(i)];
         encoded.get(payloadsAt() + startOf(i), copy);
         return copy;
@@ -225,7 +225,7 @@ public final class EntryRun {
 
     /** Length of the payload of the entry at {@code index}, in bytes. */
     public int payloadBytes(long index) {
-        int i = offsetOf(index);
+        int i = ordinalOf(index);
         return endOf(i) - startOf(i);
     }
 
@@ -261,7 +261,7 @@ public final class EntryRun {
         return of(from, term, kind, payloads);
     }
 
-    private int offsetOf(long index) {
+    private int ordinalOf(long index) {
         if (!contains(index)) {
             throw new IndexOutOfBoundsException(index + " is not within " + this);
         }

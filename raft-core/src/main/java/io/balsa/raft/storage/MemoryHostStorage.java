@@ -16,7 +16,7 @@ public final class MemoryHostStorage implements HostStorage {
 
     private final SortedMap<Integer, MemoryStorage> stores = new TreeMap<>();
     private final SortedSet<Integer> deleted = new TreeSet<>();
-    private final SortedSet<Integer> unfinished = new TreeSet<>();
+    private final SortedSet<Integer> unfinishedDeletions = new TreeSet<>();
     private @Nullable NodeIdentity owner;
     private boolean isOpen;
 
@@ -25,14 +25,16 @@ public final class MemoryHostStorage implements HostStorage {
 
     @Override
     public synchronized NodeIdentity open(NodeIdentity host) {
-        NodeIdentity kept = owner == null ? host : owner;
-        if (isOpen || !kept.cluster().equals(host.cluster()) || !kept.node().equals(host.node())) {
-            throw new StorageException("This store " + (isOpen ? "is in use by " : "belongs to ") + kept + "; give "
-                    + host + " a store of its own.");
+        NodeIdentity storedOwner = owner == null ? host : owner;
+        if (isOpen
+                || !storedOwner.cluster().equals(host.cluster())
+                || !storedOwner.node().equals(host.node())) {
+            throw new StorageException("This store " + (isOpen ? "is in use by " : "belongs to ") + storedOwner
+                    + "; give " + host + " a store of its own.");
         }
-        owner = kept;
+        owner = storedOwner;
         isOpen = true;
-        return kept;
+        return storedOwner;
     }
 
     @Override
@@ -61,17 +63,17 @@ public final class MemoryHostStorage implements HostStorage {
     public synchronized void delete(int group) {
         stores.put(group, group(group).tombstone());
         deleted.add(group);
-        unfinished.add(group);
+        unfinishedDeletions.add(group);
     }
 
     @Override
     public synchronized SortedSet<Integer> unfinishedDeletions() {
-        return new TreeSet<>(unfinished);
+        return new TreeSet<>(unfinishedDeletions);
     }
 
     @Override
     public synchronized void finishDeletion(int group) {
-        unfinished.remove(group);
+        unfinishedDeletions.remove(group);
     }
 
     @Override

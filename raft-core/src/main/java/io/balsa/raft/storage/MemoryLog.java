@@ -117,7 +117,7 @@ final class MemoryLog {
             if (bytes > maxBytes) {
                 // Only the first run is split. A later one is left for the next read, which returns it whole.
                 if (read.isEmpty()) {
-                    read.add(cut(wanted, maxBytes));
+                    read.add(prefixWithin(wanted, maxBytes));
                 }
                 break;
             }
@@ -127,7 +127,7 @@ final class MemoryLog {
     }
 
     /** The longest prefix of the run that fits in {@code maxBytes}, but at least one entry. */
-    private static EntryRun cut(EntryRun run, int maxBytes) {
+    private static EntryRun prefixWithin(EntryRun run, int maxBytes) {
         long last = run.firstIndex();
         long bytes = EntryRun.HEADER_BYTES + Integer.BYTES + (long) run.payloadBytes(last);
         while (last < run.lastIndex()) {

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /** The snapshots of a {@link MemoryStorage}. Thread-safe. */
 final class MemorySnapshots {
 
-    private static final int KEPT = 2;
+    private static final int SNAPSHOTS_TO_KEEP = 2;
 
     private final NavigableMap<LogPosition, Snapshot> committed =
             new TreeMap<>(Comparator.comparingLong(LogPosition::index).thenComparingLong(LogPosition::term));
-    private @Nullable Part part;
-    private @Nullable Sink open;
+    private @Nullable PartialSnapshot partial;
+    private @Nullable Sink openSink;
 
     /** A partly received snapshot. */
-    private record Part(SnapshotInfo announced, ByteArrayOutputStream bytes) {}
+    private record PartialSnapshot(SnapshotInfo announced, ByteArrayOutputStream bytes) {}
 
     synchronized Optional<SnapshotInfo> newest() {
         return committed.isEmpty()
@@ -39,26 +39,26 @@ final class MemorySnapshots {
     synchronized SnapshotSink begin(LogPosition last, long membershipIndex, Membership membership) {
         // Validate the metadata now rather than at commit. The size and checksum are not known yet.
         SnapshotInfo unfinished = new SnapshotInfo(last, membershipIndex, membership, 0, 0);
-        return opened(new Sink(unfinished, new ByteArrayOutputStream(), false));
+        return register(new Sink(unfinished, new ByteArrayOutputStream(), false));
     }
 
     synchronized SnapshotSink receive(SnapshotInfo announced) {
-        requireNoneOpen();
-        if (part == null || !part.announced.equals(announced)) {
-            part = new Part(announced, new ByteArrayOutputStream());
+        requireNoOpenSink();
+        if (partial == null || !partial.announced.equals(announced)) {
+            partial = new PartialSnapshot(announced, new ByteArrayOutputStream());
         }
-        return opened(new Sink(announced, part.bytes, true));
+        return register(new Sink(announced, partial.bytes, true));
     }
 
-    private SnapshotSink opened(Sink sink) {
-        requireNoneOpen();
-        open = sink;
+    private SnapshotSink register(Sink sink) {
+        requireNoOpenSink();
+        openSink = sink;
         return sink;
     }
 
-    private void requireNoneOpen() {
-        if (open != null) {
-            throw new IllegalStateException("another snapshot is being written: " + open.info);
+    private void requireNoOpenSink() {
+        if (openSink != null) {
+            throw new IllegalStateException("another snapshot is being written: " + openSink.info);
         }
     }
 
@@ -68,7 +68,7 @@ final class MemorySnapshots {
 
     /** Invalidates the open sink when the store is closed. A partly received snapshot is kept. */
     synchronized void release() {
-        open = null;
+        openSink = null;
     }
 
     private final class Sink implements SnapshotSink {
@@ -91,14 +91,14 @@ final class MemorySnapshots {
         }
 
         @Override
-        public void write(ByteBuffer more) {
+        public void write(ByteBuffer chunk) {
             synchronized (MemorySnapshots.this) {
                 requireOpen();
-                if (received && bytes.size() + (long) more.remaining() > info.sizeBytes()) {
+                if (received && bytes.size() + (long) chunk.remaining() > info.sizeBytes()) {
                     throw corruptTransfer("received more bytes than announced");
                 }
-                byte[] copy = new byte[more.remaining()];
-                more.get(copy);
+                byte[] copy = new byte[chunk.remaining()];
+                chunk.get(copy);
                 bytes.writeBytes(copy);
             }
         }
@@ -118,11 +118,11 @@ final class MemorySnapshots {
                     throw corruptTransfer("size or checksum mismatch");
                 }
                 if (received) {
-                    part = null;
+                    partial = null;
                 }
-                open = null;
+                openSink = null;
                 committed.put(written.last(), new Snapshot(written, whole));
-                while (committed.size() > KEPT) {
+                while (committed.size() > SNAPSHOTS_TO_KEEP) {
                     committed.pollFirstEntry();
                 }
                 return written;
@@ -130,14 +130,14 @@ final class MemorySnapshots {
         }
 
         private void requireOpen() {
-            if (open != this) {
+            if (openSink != this) {
                 throw new IllegalStateException("cannot write to the " + info + ": the sink is closed");
             }
         }
 
         private DamagedSnapshotException corruptTransfer(String problem) {
-            part = null;
-            open = null;
+            partial = null;
+            openSink = null;
             return new DamagedSnapshotException(
                     "The received " + info + " is corrupt: " + problem + "; it must be sent again.");
         }
@@ -145,7 +145,7 @@ final class MemorySnapshots {
         @Override
         public void close() {
             synchronized (MemorySnapshots.this) {
-                open = open == this ? null : open;
+                openSink = openSink == this ? null : openSink;
             }
         }
     }

@@ -34,7 +34,7 @@ public final class MemoryStorage implements Storage {
     private HardState syncedHardState = HardState.INITIAL;
     private @Nullable NodeIdentity owner;
     private @Nullable Membership initialMembership;
-    private OptionalLong discardedStore = OptionalLong.empty();
+    private OptionalLong storeToDiscard = OptionalLong.empty();
     private LogPosition promised = LogPosition.ZERO;
     private boolean isOpen;
 
@@ -49,28 +49,29 @@ public final class MemoryStorage implements Storage {
             throw new StorageException("This store is in use by " + owner + "; close that server before " + identity
                     + " is started on it, or give each server a store of its own.");
         }
-        NodeIdentity keptOwner = owner == null ? identity : owner;
-        Membership keptMembership = this.initialMembership == null ? initialMembership : this.initialMembership;
-        if (!keptOwner.cluster().equals(identity.cluster()) || !keptOwner.node().equals(identity.node())) {
-            throw new StorageException("This store belongs to server " + keptOwner.node() + " of cluster '"
-                    + keptOwner.cluster() + "', not to server " + identity.node() + " of cluster '"
+        NodeIdentity storedOwner = owner == null ? identity : owner;
+        Membership storedMembership = this.initialMembership == null ? initialMembership : this.initialMembership;
+        if (!storedOwner.cluster().equals(identity.cluster())
+                || !storedOwner.node().equals(identity.node())) {
+            throw new StorageException("This store belongs to server " + storedOwner.node() + " of cluster '"
+                    + storedOwner.cluster() + "', not to server " + identity.node() + " of cluster '"
                     + identity.cluster() + "'; give each server a store of its own.");
         }
-        owner = keptOwner;
-        this.initialMembership = keptMembership;
+        owner = storedOwner;
+        this.initialMembership = storedMembership;
         isOpen = true;
         snapshots.newest().ifPresent(this::finishInstalling);
         sync();
         if (written.last().isAtLeastAsUpToDateAs(promised)) {
             promised = LogPosition.ZERO;
         }
-        if (discardedStore.equals(OptionalLong.of(keptOwner.storeId()))) {
-            snapshots.newest().ifPresent(newest -> discard(newest, keptOwner));
+        if (storeToDiscard.equals(OptionalLong.of(storedOwner.storeId()))) {
+            snapshots.newest().ifPresent(newest -> discard(newest, storedOwner));
         }
-        discardedStore = OptionalLong.empty();
+        storeToDiscard = OptionalLong.empty();
         return new StoredState(
-                keptOwner,
-                keptMembership,
+                storedOwner,
+                storedMembership,
                 writtenHardState,
                 written.base(),
                 written.last(),
@@ -82,7 +83,7 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public synchronized void discardOnOpen(long storeId) {
-        discardedStore = OptionalLong.of(storeId);
+        storeToDiscard = OptionalLong.of(storeId);
     }
 
     private void discard(SnapshotInfo newest, NodeIdentity self) {

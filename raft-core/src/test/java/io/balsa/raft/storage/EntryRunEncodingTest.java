@@ -46,7 +46,7 @@ class EntryRunEncodingTest {
     @ParameterizedTest(name = "{0} has code {1}")
     @DisplayName("has a fixed code for each kind of entry")
     @CsvSource({"COMMAND, 0", "NO_OP, 1", "MEMBERSHIP, 2", "SESSION, 3"})
-    void numbersTheKinds(EntryKind kind, int code) {
+    void hasFixedKindCodes(EntryKind kind, int code) {
         assertThat(bytesOf(EntryRun.of(1, 1, kind, List.of(new byte[0])))[24]).isEqualTo((byte) code);
         assertThat(EntryKind.ofCode(code)).isEqualTo(kind);
     }
@@ -103,7 +103,7 @@ class EntryRunEncodingTest {
 
     @Test
     @DisplayName("is refused with a trailing byte")
-    void refusesAByteTooMany() {
+    void refusesATrailingByte() {
         byte[] longer = Arrays.copyOf(golden().array(), golden().capacity() + 1);
 
         assertThatIllegalArgumentException()
@@ -141,7 +141,7 @@ class EntryRunEncodingTest {
         "32, 4, ffffffff, last payload ends before the table does",
         "32, 4, 7fffffff, last payload ends far after the run",
     })
-    void refusesContradictions(int at, int length, String replacement, String why) {
+    void refusesInconsistentFields(int at, int length, String replacement, String why) {
         byte[] bytes = HexFormat.of().parseHex(replacement);
         assertThat(bytes).hasSize(length);
         ByteBuffer run = golden().put(at, bytes);

@@ -115,7 +115,7 @@ class EntryRunTest {
     @ParameterizedTest(name = "entry {0} of 10..13 is refused")
     @DisplayName("refuses an index out of bounds")
     @CsvSource({"9", "14", "0", "-1", "9223372036854775807", "4294967306"})
-    void hasNoEntryOutOfBounds(long index) {
+    void refusesAnIndexOutOfBounds(long index) {
         assertThat(RUN.contains(index)).isFalse();
         assertThatExceptionOfType(IndexOutOfBoundsException.class).isThrownBy(() -> RUN.payload(index));
         assertThatExceptionOfType(IndexOutOfBoundsException.class).isThrownBy(() -> RUN.copyOfPayload(index));
@@ -135,7 +135,7 @@ class EntryRunTest {
 
     @Test
     @DisplayName("is not copied for a slice of all its entries")
-    void isItsOwnSlice() {
+    void returnsItselfForAFullSlice() {
         assertThat(RUN.slice(10, 13)).isSameAs(RUN);
     }
 

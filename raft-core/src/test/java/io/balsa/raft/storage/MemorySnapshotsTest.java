@@ -22,7 +22,7 @@ class MemorySnapshotsTest {
         memory.open(SELF, INITIAL_MEMBERSHIP);
     }
 
-    private StoredState openedAfterACrash() {
+    private StoredState crashAndReopen() {
         memory.loseUnsynced();
         return memory.open(SELF, INITIAL_MEMBERSHIP);
     }
@@ -54,7 +54,7 @@ class MemorySnapshotsTest {
         memory.append(run(2, 1, "b", "c"));
         SnapshotInfo taken = take(3, 1);
 
-        StoredState state = openedAfterACrash();
+        StoredState state = crashAndReopen();
 
         assertThat(state.snapshot()).hasValue(taken);
         assertThat(state.base()).isEqualTo(new LogPosition(3, 1));
@@ -69,12 +69,12 @@ class MemorySnapshotsTest {
         memory.sync();
         take(2, 1);
         memory.compact(2);
-        assertThat(openedAfterACrash().base()).isEqualTo(LogPosition.ZERO);
+        assertThat(crashAndReopen().base()).isEqualTo(LogPosition.ZERO);
 
         memory.compact(2);
         memory.sync();
 
-        assertThat(openedAfterACrash().base()).isEqualTo(new LogPosition(2, 1));
+        assertThat(crashAndReopen().base()).isEqualTo(new LogPosition(2, 1));
         assertThat(memory.read(3, 3, 1000)).containsExactly(run(3, 1, "c"));
     }
 

@@ -32,7 +32,7 @@ class MemoryStorageTest {
     }
 
     /** Simulates a machine crash and returns the recovered state. */
-    private StoredState openedAfterACrash() {
+    private StoredState crashAndReopen() {
         memory.loseUnsynced();
         return memory.open(SELF, INITIAL_MEMBERSHIP);
     }
@@ -50,7 +50,7 @@ class MemoryStorageTest {
 
     @Test
     @DisplayName("refuses a second open while it is in use")
-    void isInUse() {
+    void refusesASecondOpen() {
         assertThatExceptionOfType(StorageException.class)
                 .isThrownBy(() -> memory.open(SELF, INITIAL_MEMBERSHIP))
                 .withMessage("This store is in use by orders/n1/1267; close that server before orders/n1/1267 is"
@@ -97,7 +97,7 @@ class MemoryStorageTest {
 
     @Test
     @DisplayName("refuses a run of an earlier term than the entry before it")
-    void refusesAFallingTerm() {
+    void refusesADecreasingTerm() {
         memory.append(run(1, 2, "a"));
 
         assertThatIllegalArgumentException()
@@ -107,7 +107,7 @@ class MemoryStorageTest {
 
     @Test
     @DisplayName("splits the first run of a read at the byte limit")
-    void cutsTheFirstRun() {
+    void splitsTheFirstRun() {
         memory.append(run(1, 1, "a", "b", "c", "d"));
 
         assertThat(memory.read(2, 4, run(2, 1, "b", "c").sizeBytes())).containsExactly(run(2, 1, "b", "c"));
@@ -115,7 +115,7 @@ class MemoryStorageTest {
 
     @Test
     @DisplayName("omits a later run that exceeds the byte limit")
-    void doesNotCutALaterRun() {
+    void doesNotSplitALaterRun() {
         EntryRun first = run(1, 1, "a");
         memory.append(first);
         memory.append(run(2, 1, "b", "c"));
@@ -141,7 +141,7 @@ class MemoryStorageTest {
         memory.writeHardState(new HardState(4, Optional.empty()));
         memory.append(run(2, 4, "b"));
 
-        StoredState state = openedAfterACrash();
+        StoredState state = crashAndReopen();
 
         assertThat(state.hardState()).isEqualTo(VOTED);
         assertThat(state.last()).isEqualTo(new LogPosition(1, 1));
@@ -154,7 +154,7 @@ class MemoryStorageTest {
         memory.sync();
         memory.append(run(2, 2, "B"));
 
-        StoredState state = openedAfterACrash();
+        StoredState state = crashAndReopen();
 
         assertThat(state.last()).isEqualTo(new LogPosition(3, 1));
         assertThat(memory.read(1, 3, Integer.MAX_VALUE)).containsExactly(run(1, 1, "a", "b", "c"));
@@ -168,7 +168,7 @@ class MemoryStorageTest {
         memory.append(run(2, 2, "B"));
         memory.sync();
 
-        assertThat(openedAfterACrash().last()).isEqualTo(new LogPosition(2, 2));
+        assertThat(crashAndReopen().last()).isEqualTo(new LogPosition(2, 2));
     }
 
     @Test
@@ -179,18 +179,18 @@ class MemoryStorageTest {
         memory.close();
         StoredState opened = memory.open(SELF, INITIAL_MEMBERSHIP);
 
-        assertThat(openedAfterACrash()).isEqualTo(opened);
+        assertThat(crashAndReopen()).isEqualTo(opened);
     }
 
     @Test
     @DisplayName("accepts new entries in place of those that a crash lost")
     void acceptsNewEntriesAfterACrash() {
         memory.append(run(1, 1, "lost"));
-        openedAfterACrash();
+        crashAndReopen();
 
         memory.append(run(1, 2, "kept"));
         memory.sync();
 
-        assertThat(openedAfterACrash().termStarts()).containsExactly(new LogPosition(1, 2));
+        assertThat(crashAndReopen().termStarts()).containsExactly(new LogPosition(1, 2));
     }
 }

@@ -108,17 +108,17 @@ public final class Catalog implements Closeable {
     void reserve(CatalogEntry entry) {
         int bytes = entry.encode().length + WalHeader.ALIGNMENT;
         write(() -> {
-            if (!fits(bytes)) {
+            if (!hasCapacityFor(bytes)) {
                 planImage(bytes);
                 files.finish();
             }
-            if (!fits(bytes)) {
+            if (!hasCapacityFor(bytes)) {
                 throw new DiskFullException(new IOException("it cannot grow for group " + entry.id()));
             }
         });
     }
 
-    private synchronized boolean fits(int bytes) {
+    private synchronized boolean hasCapacityFor(int bytes) {
         return imageBytes + bytes <= files.capacity();
     }
 

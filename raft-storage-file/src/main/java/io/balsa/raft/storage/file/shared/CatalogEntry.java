@@ -86,7 +86,7 @@ public record CatalogEntry(
     }
 
     /** Raises {@code promised} to this position, unless it is already as up-to-date. */
-    CatalogEntry promising(LogPosition last) {
+    CatalogEntry withPromisedAtLeast(LogPosition last) {
         return promised.isAtLeastAsUpToDateAs(last) ? this : withPromised(last);
     }
 
@@ -140,18 +140,18 @@ public record CatalogEntry(
         LogPosition base = new LogPosition(in.getLong(), in.getLong());
         LogPosition promised = new LogPosition(in.getLong(), in.getLong());
         long syncedSnapshot = in.getLong();
-        String name = new String(take(in, in.get()), StandardCharsets.US_ASCII);
+        String name = new String(readBytes(in, in.get()), StandardCharsets.US_ASCII);
         Optional<IdentityFile> replica = Optional.empty();
         if (!name.isEmpty()) {
             replica = Optional.of(new IdentityFile(
-                    new NodeIdentity(name, host, in.getLong()), Membership.decode(take(in, in.getInt()))));
+                    new NodeIdentity(name, host, in.getLong()), Membership.decode(readBytes(in, in.getInt()))));
         } else if (state == State.LIVE) {
             replica = Objects.requireNonNull(earlier.get(id), "a change follows its group's creation").replica;
         }
         return new CatalogEntry(id, state, hardState, epoch, base, promised, syncedSnapshot, replica);
     }
 
-    private static byte[] take(ByteBuffer in, int length) {
+    private static byte[] readBytes(ByteBuffer in, int length) {
         byte[] bytes = new byte[length];
         in.get(bytes);
         return bytes;

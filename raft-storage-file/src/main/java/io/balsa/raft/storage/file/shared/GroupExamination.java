@@ -25,7 +25,7 @@ public final class GroupExamination {
     private final int id;
     private final NodeIdentity host;
     private final IdentityFile owner;
-    private @Nullable ReplayedLog intact;
+    private @Nullable ReplayedLog intactLog;
 
     public GroupExamination(InspectedDisk disk, int id) throws IOException {
         this.disk = disk;
@@ -70,24 +70,24 @@ public final class GroupExamination {
         List<String> segments = SharedNames.segments(disk.list()).stream()
                 .map(SharedNames::segment)
                 .toList();
-        SnapshotExamination own = new SnapshotExamination(directory(), owner.identity());
+        SnapshotExamination snapshotCheck = new SnapshotExamination(directory(), owner.identity());
         long logBytes = disk.sizeOf(segments);
-        disk.reportTo(progress, logBytes + (wholeSnapshots ? own.snapshotBytes(snapshotFiles()) : 0));
+        disk.reportTo(progress, logBytes + (wholeSnapshots ? snapshotCheck.snapshotBytes(snapshotFiles()) : 0));
         WalReplay replay = WalReplay.of(disk, host.storeId(), catalog, segments);
-        List<StoreReport.Snapshot> snapshots = own.readSnapshots(snapshotFiles(), wholeSnapshots);
-        Optional<SnapshotInfo> newest = own.newest();
+        List<StoreReport.Snapshot> snapshots = snapshotCheck.readSnapshots(snapshotFiles(), wholeSnapshots);
+        Optional<SnapshotInfo> newest = snapshotCheck.newest();
         ReplayedLog found = replay.logOf(group);
         found = found.firstBroken().isPresent() ? found.compactedBy(newest) : found;
         List<CorruptionException> refusals = new ArrayList<>();
         if (replay.needsNewerCatalog()) {
             refusals.add(CatalogImage.lost(disk));
         }
-        replay.unattributed().ifPresent(refusals::add);
+        replay.unattributedCorruption().ifPresent(refusals::add);
         found.firstBroken().ifPresent(run -> refusals.add(run.corruption(disk, id)));
-        GroupOpening.uncovered(directory(), found.base().index(), newest, own.corruptSnapshots())
+        GroupOpening.missingSnapshot(directory(), found.base().index(), newest, snapshotCheck.corruptSnapshots())
                 .ifPresent(refusals::add);
         ReplayedLog log = found.intactPrefix();
-        intact = log;
+        intactLog = log;
         boolean closed = !disk.isInUse() && replay.end().equals(catalog.synced());
         StoreReport.Log summary = new StoreReport.Log(
                 log.base(),
@@ -106,7 +106,7 @@ public final class GroupExamination {
                 summary,
                 snapshots,
                 disk.isInUse() ? List.of() : refusals,
-                own.corruptSnapshots());
+                snapshotCheck.corruptSnapshots());
     }
 
     private Optional<StoreReport.LoggedMembership> membershipIn(ReplayedLog log) throws IOException {
@@ -123,7 +123,7 @@ public final class GroupExamination {
     }
 
     public void entries(long from, long to, Consumer<LogEntry> visitor) throws IOException {
-        ReplayedLog log = intact;
+        ReplayedLog log = intactLog;
         if (log == null) {
             throw new IllegalStateException("call overview() or verify() before entries()");
         }

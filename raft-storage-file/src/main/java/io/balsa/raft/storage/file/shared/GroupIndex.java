@@ -22,7 +22,7 @@ public final class GroupIndex {
     private final int id;
     private final Catalog catalog;
     private final WalSegments segments;
-    private final Set<Integer> suspects;
+    private final Set<Integer> possiblyCorruptGroups;
     private final ArrayList<WalRun> runs = new ArrayList<>();
     private LogPosition base;
     private long liveBytes;
@@ -30,11 +30,11 @@ public final class GroupIndex {
     private long catalogVersion;
     private @Nullable WalRun corrupt; // the corrupt run with the highest index
 
-    GroupIndex(int id, Catalog catalog, WalSegments segments, Set<Integer> suspects, ReplayedLog log) {
+    GroupIndex(int id, Catalog catalog, WalSegments segments, Set<Integer> possiblyCorruptGroups, ReplayedLog log) {
         this.id = id;
         this.catalog = catalog;
         this.segments = segments;
-        this.suspects = suspects;
+        this.possiblyCorruptGroups = possiblyCorruptGroups;
         base = log.base();
         log.runs().forEach(this::append);
     }
@@ -84,15 +84,15 @@ public final class GroupIndex {
 
     synchronized void append(WalRun run) {
         if (!runs.isEmpty() && run.first() <= lastIndex()) {
-            int row = rowOf(run.first());
-            WalRun cut = runs.get(row);
-            if (cut.first() < run.first() && run.first() > base.index() + 1) {
-                runs.set(row++, cut.before(run.first()));
+            int slot = slotOf(run.first());
+            WalRun overlapped = runs.get(slot);
+            if (overlapped.first() < run.first() && run.first() > base.index() + 1) {
+                runs.set(slot++, overlapped.before(run.first()));
             }
-            drop(row, runs.size());
+            drop(slot, runs.size());
         }
         runs.add(run);
-        count(run, 1);
+        adjustLiveBytes(run, 1);
         lastOffset = Math.max(lastOffset, run.offset());
     }
 
@@ -103,8 +103,8 @@ public final class GroupIndex {
      */
     synchronized void truncateCorrupt(long index) {
         LogPosition last = runs.get(runs.size() - 1).lastPosition();
-        update(entry -> entry.promising(last));
-        drop(rowOf(index), runs.size());
+        update(entry -> entry.withPromisedAtLeast(last));
+        drop(slotOf(index), runs.size());
     }
 
     /** Whether the log has this entry, or begins at or after it. */
@@ -117,9 +117,9 @@ public final class GroupIndex {
 
     synchronized void compact(long index) {
         if (index > base.index()) {
-            int row = rowOf(index);
-            base = new LogPosition(index, runs.get(row).term());
-            drop(0, runs.get(row).last() == index ? row + 1 : row);
+            int slot = slotOf(index);
+            base = new LogPosition(index, runs.get(slot).term());
+            drop(0, runs.get(slot).last() == index ? slot + 1 : slot);
             runs.trimToSize();
         }
     }
@@ -136,7 +136,7 @@ public final class GroupIndex {
     }
 
     synchronized Optional<WalRun> find(long index) {
-        return index <= base.index() || index > lastIndex() ? Optional.empty() : Optional.of(runs.get(rowOf(index)));
+        return index <= base.index() || index > lastIndex() ? Optional.empty() : Optional.of(runs.get(slotOf(index)));
     }
 
     /** The runs that hold these entries, looked up atomically. */
@@ -150,19 +150,19 @@ public final class GroupIndex {
                     + " was compacted into a snapshot");
         }
         long bytes = 0;
-        for (int row = rowOf(from);
-                row < runs.size() && runs.get(row).first() <= to && (bytes < maxBytes || found.isEmpty());
-                row++) {
-            found.add(runs.get(row));
-            bytes += runs.get(row).length();
+        for (int slot = slotOf(from);
+                slot < runs.size() && runs.get(slot).first() <= to && (bytes < maxBytes || found.isEmpty());
+                slot++) {
+            found.add(runs.get(slot));
+            bytes += runs.get(slot).length();
         }
         return found;
     }
 
     /** The first run in this segment that holds {@code index} or a later entry. */
     synchronized Optional<Movable> nextIn(int segment, long index) {
-        for (int row = rowOf(index); row < runs.size(); row++) {
-            WalRun run = runs.get(row);
+        for (int slot = slotOf(index); slot < runs.size(); slot++) {
+            WalRun run = runs.get(slot);
             if (run.segment() == segment) {
                 return Optional.of(
                         new Movable(run, run.movedLabel(id, catalog.entry(id).epoch())));
@@ -174,9 +174,9 @@ public final class GroupIndex {
     /** Points the index at the collector's copy of a run, unless the group was deleted or its log dropped meanwhile. */
     synchronized void move(WalRun from, WalRun to) {
         if (isLive(from)) {
-            runs.set(rowOf(from.first()), to);
-            count(from, -1);
-            count(to, 1);
+            runs.set(slotOf(from.first()), to);
+            adjustLiveBytes(from, -1);
+            adjustLiveBytes(to, 1);
         }
     }
 
@@ -188,21 +188,21 @@ public final class GroupIndex {
         boolean live = isLive(run);
         if (live && corrupt().filter(known -> known.first() > run.first()).isEmpty()) {
             corrupt = run;
-            suspects.add(id);
+            possiblyCorruptGroups.add(id);
         }
         return live;
     }
 
     synchronized Optional<WalRun> corrupt() {
-        return Optional.ofNullable(corrupt).filter(this::isLive).map(run -> runs.get(rowOf(run.first())));
+        return Optional.ofNullable(corrupt).filter(this::isLive).map(run -> runs.get(slotOf(run.first())));
     }
 
     private boolean isLive(WalRun run) {
-        return !runs.isEmpty() && runs.get(rowOf(run.first())).offset() == run.offset();
+        return !runs.isEmpty() && runs.get(slotOf(run.first())).offset() == run.offset();
     }
 
     /** The position in {@code runs} of the last run that begins at or before this log index; 0 if there is none. */
-    private int rowOf(long index) {
+    private int slotOf(long index) {
         int low = 0;
         int high = runs.size() - 1;
         while (low < high) {
@@ -218,11 +218,11 @@ public final class GroupIndex {
 
     private void drop(int from, int to) {
         List<WalRun> dropped = runs.subList(from, to);
-        dropped.forEach(run -> count(run, -1));
+        dropped.forEach(run -> adjustLiveBytes(run, -1));
         dropped.clear();
     }
 
-    private void count(WalRun run, int sign) {
+    private void adjustLiveBytes(WalRun run, int sign) {
         liveBytes += sign * run.diskBytes();
         segments.addLiveBytes(run.segment(), sign * run.diskBytes());
     }

@@ -45,16 +45,16 @@ final class GroupOpening {
         if (!store.writer.isSynced(index.lastOffset())) {
             store.writer.sync();
         }
-        if (covered().index() > entry().syncedSnapshot()) {
+        if (snapshotPosition().index() > entry().syncedSnapshot()) {
             directory.syncDirectory();
         }
         if (entry().syncedSnapshot() == CatalogEntry.DISCARDING) {
             discard();
         }
         repair();
-        LogPosition covered = covered();
-        if (!index.has(covered)) {
-            index.update(entry -> entry.withTermAtLeast(covered.term()).restartedAfter(covered));
+        LogPosition snapshotPosition = snapshotPosition();
+        if (!index.has(snapshotPosition)) {
+            index.update(entry -> entry.withTermAtLeast(snapshotPosition.term()).restartedAfter(snapshotPosition));
         }
         if (snapshots.newest().isPresent()
                 && request.discardedStore()
@@ -62,7 +62,7 @@ final class GroupOpening {
                 && !isSoleVoter()) {
             discard();
         }
-        if (covered().index() < entry().syncedSnapshot()) {
+        if (snapshotPosition().index() < entry().syncedSnapshot()) {
             index.update(entry -> entry.withSyncedSnapshot(0));
         }
         if (!isRepairing() && !entry().promised().equals(LogPosition.ZERO)) {
@@ -82,10 +82,10 @@ final class GroupOpening {
      * run that was found since the host started.
      */
     private void repair() throws IOException {
-        if (index.corrupt().isPresent() && index.has(covered())) {
-            index.compact(covered().index());
+        if (index.corrupt().isPresent() && index.has(snapshotPosition())) {
+            index.compact(snapshotPosition().index());
         }
-        Optional<CorruptionException> corruption = uncovered(
+        Optional<CorruptionException> corruption = missingSnapshot(
                         directory, index.baseIndex(), snapshots.newest(), snapshots.corruption())
                 .or(() -> index.corrupt().map(run -> run.corruption(store.parts.disk(), id)));
         if (corruption.isPresent()) {
@@ -94,9 +94,9 @@ final class GroupOpening {
             }
             store.report("group " + id + ": " + corruption.get().finding());
             snapshots = store.directories.findSnapshots(entry(), 0);
-            if (covered().index() < index.baseIndex()) {
+            if (snapshotPosition().index() < index.baseIndex()) {
                 LogPosition last = index.log().last();
-                index.update(entry -> entry.promising(last).restartedAfter(LogPosition.ZERO));
+                index.update(entry -> entry.withPromisedAtLeast(last).restartedAfter(LogPosition.ZERO));
             } else {
                 index.truncateCorrupt(firstUnreadable());
             }
@@ -106,7 +106,7 @@ final class GroupOpening {
     }
 
     /** The corruption to report if no intact snapshot covers the entries before the log's start. */
-    static Optional<CorruptionException> uncovered(
+    static Optional<CorruptionException> missingSnapshot(
             Disk directory, long baseIndex, Optional<SnapshotInfo> newest, List<CorruptionException> corrupt) {
         if (newest.map(SnapshotInfo::index).orElse(0L) >= baseIndex) {
             return Optional.empty();
@@ -142,8 +142,9 @@ final class GroupOpening {
      */
     private void discard() throws IOException {
         LogPosition last = index.log().last();
-        store.catalog.commit(index.update(entry ->
-                entry.promising(last).restartedAfter(LogPosition.ZERO).withSyncedSnapshot(CatalogEntry.DISCARDING)));
+        store.catalog.commit(index.update(entry -> entry.withPromisedAtLeast(last)
+                .restartedAfter(LogPosition.ZERO)
+                .withSyncedSnapshot(CatalogEntry.DISCARDING)));
         if (store.directories.exists(id)) {
             for (String name : directory.list()) {
                 if (FileNames.isSnapshot(name)) {
@@ -192,7 +193,7 @@ final class GroupOpening {
         return store.catalog.entry(id);
     }
 
-    private LogPosition covered() {
+    private LogPosition snapshotPosition() {
         return snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
     }
 

@@ -56,7 +56,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
             throw new IllegalStateException("a view of a group can be opened only once; ask for a new one");
         }
         store.parts.latch().check();
-        if (store.views.putIfAbsent(id, this) != null) {
+        if (store.openGroups.putIfAbsent(id, this) != null) {
             throw new StorageException(this + " is in use; close its node first");
         }
         try {
@@ -78,14 +78,14 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                             opening.published(),
                             this));
             recordSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
-            state.snapshot().ifPresent(any -> store.withSnapshots.add(id));
-            index.corrupt().ifPresent(foundMeanwhile -> store.suspects.add(id));
+            state.snapshot().ifPresent(any -> store.groupsWithSnapshots.add(id));
+            index.corrupt().ifPresent(foundMeanwhile -> store.possiblyCorruptGroups.add(id));
             return state;
         } catch (IOException e) {
             throw store.failure("open group " + id, e);
         } finally {
             if (opened == null) {
-                store.views.remove(id);
+                store.openGroups.remove(id);
             }
         }
     }
@@ -105,13 +105,13 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         Objects.requireNonNull(hardState, "hardState");
         GroupIndex index = requireOpen().index;
         if (!hardState.equals(store.catalog.entry(id).hardState())) {
-            store.writer.require(index.update(entry -> entry.withHardState(hardState)));
+            store.writer.requireCatalogVersion(index.update(entry -> entry.withHardState(hardState)));
         }
     }
 
     @Override
     public void finishRepair() {
-        store.writer.require(requireOpen().index.update(entry -> entry.withPromised(LogPosition.ZERO)));
+        store.writer.requireCatalogVersion(requireOpen().index.update(entry -> entry.withPromised(LogPosition.ZERO)));
     }
 
     @Override
@@ -199,7 +199,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                 }
             }
         }
-        store.withSnapshots.add(id);
+        store.groupsWithSnapshots.add(id);
         return snapshots;
     }
 
@@ -222,7 +222,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         if (group.index.has(snapshot.last())) {
             group.index.compact(snapshot.index());
         } else {
-            store.writer.require(group.index.update(entry -> entry.restartedAfter(snapshot.last())));
+            store.writer.requireCatalogVersion(group.index.update(entry -> entry.restartedAfter(snapshot.last())));
         }
         recordSnapshot(snapshot.index());
     }
@@ -275,7 +275,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
 
     void onCorruptSnapshot(long generation, String finding) {
         corruptSnapshot = new CorruptSnapshot(generation, finding);
-        store.suspects.add(id);
+        store.possiblyCorruptGroups.add(id);
     }
 
     /** Clears an earlier finding, whose read error may have been transient. */
@@ -294,7 +294,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public boolean freeSpace() {
-        return store.writer.lendSpace();
+        return store.writer.releaseForSnapshot();
     }
 
     @Override
@@ -327,8 +327,8 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         } catch (IOException e) {
             throw store.failure("close group " + id, e);
         } finally {
-            store.withSnapshots.remove(id);
-            store.views.remove(id);
+            store.groupsWithSnapshots.remove(id);
+            store.openGroups.remove(id);
         }
     }
 

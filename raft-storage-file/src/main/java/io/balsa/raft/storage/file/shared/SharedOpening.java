@@ -142,7 +142,7 @@ public final class SharedOpening {
         for (int group : catalog.groups(CatalogEntry::isLive)) {
             logs.put(group, recoverLog(catalog.entry(group)));
         }
-        boolean abandoned = replay.unattributed().isPresent();
+        boolean discardsLog = replay.unattributedCorruption().isPresent();
         disk.syncDirectory();
         for (String name : files) {
             if (SharedNames.isTemporary(name)) {
@@ -150,15 +150,16 @@ public final class SharedOpening {
             }
         }
         rewrite(image.file(), 0, Long.MAX_VALUE);
-        WalMark end = abandoned ? startNewLog() : repairTail();
+        WalMark end = discardsLog ? startNewLog() : repairTail();
         catalog.onLogSynced(end);
         catalog.rewrite();
-        removeSegmentsBefore(abandoned ? end.segment() : image.start().segment());
-        WalWriter writer = new WalWriter(parts, catalog, segments, end, abandoned ? List.of() : replay.unsummarized());
+        removeSegmentsBefore(discardsLog ? end.segment() : image.start().segment());
+        WalWriter writer =
+                new WalWriter(parts, catalog, segments, end, discardsLog ? List.of() : replay.unsummarized());
         SharedStore store = new SharedStore(parts, catalog, segments, writer, directories, lock);
         logs.forEach(store::addIndex);
         replay.corruption().keySet().forEach(store.collector::onCorruptSegment);
-        Stream.concat(replay.corruption().values().stream(), replay.unattributed().stream())
+        Stream.concat(replay.corruption().values().stream(), replay.unattributedCorruption().stream())
                 .forEach(corruption -> store.report(corruption.finding()));
         return store;
     }
@@ -168,7 +169,7 @@ public final class SharedOpening {
      */
     private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
         ReplayedLog found = replay.logOf(group);
-        if (replay.unattributed().isEmpty() && found.firstBroken().isEmpty()) {
+        if (replay.unattributedCorruption().isEmpty() && found.firstBroken().isEmpty()) {
             return found;
         }
         Optional<SnapshotInfo> snapshot = directories.findSnapshots(group, 0).newest();
@@ -177,13 +178,14 @@ public final class SharedOpening {
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
         boolean repairable = parts.settings().repairFromPeers()
                 && (repairing || !found.isSoleVoter(segments, group.owner(), snapshot));
-        if (replay.unattributed().isPresent()) {
+        if (replay.unattributedCorruption().isPresent()) {
             long term = Math.max(group.hardState().currentTerm(), found.last().term());
             if (term > 0 && !repairable) {
-                throw replay.unattributed().get();
+                throw replay.unattributedCorruption().get();
             }
             LogPosition promised = term == 0 ? LogPosition.ZERO : new LogPosition(Long.MAX_VALUE, term);
-            catalog.update(group.id(), entry -> entry.promising(promised).restartedAfter(LogPosition.ZERO));
+            catalog.update(
+                    group.id(), entry -> entry.withPromisedAtLeast(promised).restartedAfter(LogPosition.ZERO));
             return new ReplayedLog(LogPosition.ZERO, List.of());
         }
         ReplayedLog log = found.compactedBy(snapshot);
@@ -194,7 +196,7 @@ public final class SharedOpening {
             if (!repairable) {
                 throw log.firstBroken().get().corruption(disk, group.id());
             }
-            catalog.update(group.id(), entry -> entry.promising(log.last()));
+            catalog.update(group.id(), entry -> entry.withPromisedAtLeast(log.last()));
         }
         catalog.update(group.id(), entry -> entry.withBase(log.base()));
         return log.intactPrefix();

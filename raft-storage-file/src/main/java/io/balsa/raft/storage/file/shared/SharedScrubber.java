@@ -26,9 +26,9 @@ public final class SharedScrubber implements Closeable {
     private static final int CATALOG_BYTES_PER_SECOND = 64 * 1024;
 
     private final SharedStore store;
-    private final Deque<String> catalogs = new ArrayDeque<>();
+    private final Deque<String> pendingCatalogs = new ArrayDeque<>();
     private final NavigableSet<Integer> segments = new TreeSet<>();
-    private final Deque<Integer> groups = new ArrayDeque<>();
+    private final Deque<Integer> pendingGroups = new ArrayDeque<>();
     private final WalScan scan;
     private @Nullable SnapshotSource snapshot;
     private @Nullable GroupStorage snapshotOwner;
@@ -57,19 +57,19 @@ public final class SharedScrubber implements Closeable {
 
     private long step(long bytesPerSecond) throws IOException {
         long bytes = 0;
-        if (!catalogs.isEmpty()) {
-            bytes = readCatalog(catalogs.remove());
+        if (!pendingCatalogs.isEmpty()) {
+            bytes = readCatalog(pendingCatalogs.remove());
             catalogDueNanos += TimeUnit.SECONDS.toNanos(bytes) / CATALOG_BYTES_PER_SECOND;
         } else if (!segments.isEmpty()) {
             bytes = readSegment(segments.first());
-        } else if (!groups.isEmpty()) {
-            readSnapshot(groups.element());
+        } else if (!pendingGroups.isEmpty()) {
+            readSnapshot(pendingGroups.element());
         } else {
             if (catalogDueNanos == 0) {
-                catalogs.addAll(SharedNames.CATALOGS);
+                pendingCatalogs.addAll(SharedNames.CATALOGS);
             }
             store.segments.sealed().forEach(segment -> segments.add(segment.number()));
-            groups.addAll(store.withSnapshots);
+            pendingGroups.addAll(store.groupsWithSnapshots);
             return ROUND_PAUSE_NANOS;
         }
         return TimeUnit.SECONDS.toNanos(Math.max(bytes, Math.min(STEP_BYTES, bytesPerSecond / 16 + 1)))
@@ -125,7 +125,7 @@ public final class SharedScrubber implements Closeable {
 
     /** Reads the next portion of a group's snapshot. A failure affects only that group, which replaces the snapshot. */
     private void readSnapshot(int id) {
-        GroupStorage group = snapshotOwner == null ? store.views.get(id) : snapshotOwner;
+        GroupStorage group = snapshotOwner == null ? store.openGroups.get(id) : snapshotOwner;
         if (snapshot == null && group != null) {
             generation = group.snapshotGeneration();
         }
@@ -144,7 +144,7 @@ public final class SharedScrubber implements Closeable {
                         e instanceof CorruptionException corrupt ? corrupt.finding() : String.valueOf(e.getMessage()));
             }
         }
-        groups.remove();
+        pendingGroups.remove();
         close();
     }
 

@@ -37,10 +37,10 @@ public final class SharedStore implements Closeable {
     public final WalCollector collector;
     public final SharedScrubber scrubber;
     public final Map<Integer, GroupIndex> indexes = new ConcurrentSkipListMap<>();
-    final Map<Integer, GroupStorage> views = new ConcurrentSkipListMap<>();
+    final Map<Integer, GroupStorage> openGroups = new ConcurrentSkipListMap<>();
     // Periodic work visits only these groups, so that its cost does not grow with the number of idle ones.
-    final Set<Integer> suspects = new ConcurrentSkipListSet<>();
-    final Set<Integer> withSnapshots = new ConcurrentSkipListSet<>();
+    final Set<Integer> possiblyCorruptGroups = new ConcurrentSkipListSet<>();
+    final Set<Integer> groupsWithSnapshots = new ConcurrentSkipListSet<>();
     private final Closeable lock;
 
     SharedStore(
@@ -61,7 +61,7 @@ public final class SharedStore implements Closeable {
     }
 
     GroupIndex addIndex(int group, ReplayedLog log) {
-        GroupIndex index = new GroupIndex(group, catalog, segments, suspects, log);
+        GroupIndex index = new GroupIndex(group, catalog, segments, possiblyCorruptGroups, log);
         indexes.put(group, index);
         return index;
     }
@@ -97,7 +97,7 @@ public final class SharedStore implements Closeable {
 
     public void delete(int group) {
         GroupIndex index = indexes.get(group);
-        if (index == null || views.containsKey(group)) {
+        if (index == null || openGroups.containsKey(group)) {
             throw new IllegalStateException(
                     "group " + group + " cannot be deleted: it is " + (index == null ? "not stored" : "open"));
         }
@@ -148,14 +148,14 @@ public final class SharedStore implements Closeable {
 
     public SortedSet<Integer> corruptGroups() {
         SortedSet<Integer> groups = new TreeSet<>();
-        for (int id : List.copyOf(suspects)) {
-            suspects.remove(id); // before the check, so that a concurrent finding is kept
-            GroupStorage view = views.get(id);
+        for (int id : List.copyOf(possiblyCorruptGroups)) {
+            possiblyCorruptGroups.remove(id); // before the check, so that a concurrent finding is kept
+            GroupStorage view = openGroups.get(id);
             if (view != null && view.corruption().isPresent()) {
                 groups.add(id);
             }
         }
-        suspects.addAll(groups);
+        possiblyCorruptGroups.addAll(groups);
         return groups;
     }
 
@@ -169,7 +169,7 @@ public final class SharedStore implements Closeable {
             return List.of();
         }
         List<Map.Entry<Integer, Long>> sizes = indexes.values().stream()
-                .filter(index -> views.containsKey(index.id()))
+                .filter(index -> openGroups.containsKey(index.id()))
                 .map(index -> Map.entry(index.id(), index.liveBytes()))
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .toList();
@@ -190,8 +190,9 @@ public final class SharedStore implements Closeable {
                 segments;
                 writer;
                 scrubber) {
-            Closing.all(
-                    views.values().stream().<Closeable>map(view -> view::close).toList());
+            Closing.all(openGroups.values().stream()
+                    .<Closeable>map(view -> view::close)
+                    .toList());
             if (!parts.latch().hasFailed()) {
                 writer.finish();
                 indexes.values().forEach(GroupIndex::recordBase);

@@ -19,7 +19,7 @@ public final class WalCollector {
     private static final int STEP_BYTES = 1024 * 1024;
 
     private final SharedStore store;
-    private final Deque<GroupIndex> remaining = new ArrayDeque<>();
+    private final Deque<GroupIndex> groupsToCopy = new ArrayDeque<>();
     private final AtomicInteger corruptThrough = new AtomicInteger(-1);
     private final AtomicBoolean catalogCorrupt = new AtomicBoolean();
     private long nextIndex;
@@ -76,29 +76,29 @@ public final class WalCollector {
                 .mapToLong(segment -> store.segments.liveBytes(segment.number()))
                 .sum();
         long garbage = sealed.stream().mapToLong(WalSegments.Sealed::bytes).sum() - live;
-        long tolerated =
+        long maxGarbage =
                 store.writer.isFull() ? live / 8 : live + store.parts.settings().segmentBytes();
-        return !remaining.isEmpty()
+        return !groupsToCopy.isEmpty()
                 || store.segments.liveBytes(oldest) == 0
                 || oldest <= corruptThrough.get()
-                || garbage > tolerated;
+                || garbage > maxGarbage;
     }
 
     private long copy(int segment, long budget) {
-        if (remaining.isEmpty()) {
-            remaining.addAll(store.indexes.values());
+        if (groupsToCopy.isEmpty()) {
+            groupsToCopy.addAll(store.indexes.values());
             nextIndex = 0;
         }
         long copied = 0;
-        while (copied < budget && !remaining.isEmpty()) {
-            GroupIndex group = remaining.element();
+        while (copied < budget && !groupsToCopy.isEmpty()) {
+            GroupIndex group = groupsToCopy.element();
             Optional<GroupIndex.Movable> next = group.nextIn(segment, nextIndex);
             if (next.isPresent()) {
                 move(group, next.get().run(), next.get().label());
                 nextIndex = next.get().run().first();
                 copied += next.get().run().diskBytes();
             } else {
-                remaining.remove();
+                groupsToCopy.remove();
                 nextIndex = 0;
             }
         }
@@ -119,7 +119,7 @@ public final class WalCollector {
      * and tombstones.
      */
     private void retire(WalSegments.Sealed segment) {
-        remaining.clear();
+        groupsToCopy.clear();
         store.writer.sync();
         store.indexes.values().forEach(GroupIndex::recordBase);
         store.catalog.startLogAt(segment.next());

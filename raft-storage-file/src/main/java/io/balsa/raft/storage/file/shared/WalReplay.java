@@ -39,7 +39,7 @@ final class WalReplay {
     private final List<Long> tornHeaders = new ArrayList<>();
     private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first in each segment
     private List<WalLabel> unsummarized = List.of();
-    private Optional<CorruptionException> unattributed = Optional.empty();
+    private Optional<CorruptionException> unattributedCorruption = Optional.empty();
     private WalMark end;
     private int applied;
     private long gapOffset;
@@ -86,7 +86,7 @@ final class WalReplay {
         unsummarized = pending.values().stream().map(Pending::label).toList();
         applyPending();
         if (scan.sizeOf(end.segment()) < Math.max(1, end.position())) {
-            unattributed = Optional.of(corruptionAt(end.offset(), "the segment is missing or truncated"));
+            unattributedCorruption = Optional.of(corruptionAt(end.offset(), "the segment is missing or truncated"));
         }
     }
 
@@ -98,8 +98,8 @@ final class WalReplay {
         if ((unreadable && found.isPresent()) || wasSynced()) {
             return true;
         }
-        if (unreadable && unattributed.isEmpty()) {
-            unattributed = Optional.of(corruptionAt(end.offset(), "the end of the log is unreadable"));
+        if (unreadable && unattributedCorruption.isEmpty()) {
+            unattributedCorruption = Optional.of(corruptionAt(end.offset(), "the end of the log is unreadable"));
         }
         return false;
     }
@@ -112,7 +112,7 @@ final class WalReplay {
                 return false;
             }
             WalHeader header = later.get().header();
-            note(header);
+            trackDurability(header);
             tornHeaders.add(header.at().offset());
             from = header.at().offset() + WalHeader.ALIGNMENT;
         }
@@ -120,13 +120,13 @@ final class WalReplay {
         return true;
     }
 
-    private void note(WalHeader header) {
+    private void trackDurability(WalHeader header) {
         synced = Math.max(synced, header.synced());
         catalogVersion = Math.max(catalogVersion, header.catalogVersion());
     }
 
     private void accept(WalHeader header, Optional<ByteBuffer> body) {
-        note(header);
+        trackDurability(header);
         int count = end.sequence() - applied;
         if (header.label().hasEntries()) {
             pending.put(count, new Pending(header.label(), end.offset(), body.isPresent() ? header.length() : 0));
@@ -159,8 +159,9 @@ final class WalReplay {
     }
 
     private void applyPending() {
-        if (pending.size() != end.sequence() - applied && unattributed.isEmpty()) {
-            unattributed = Optional.of(corruptionAt(gapOffset, "log records of unknown groups are corrupt or missing"));
+        if (pending.size() != end.sequence() - applied && unattributedCorruption.isEmpty()) {
+            unattributedCorruption =
+                    Optional.of(corruptionAt(gapOffset, "log records of unknown groups are corrupt or missing"));
         }
         pending.values().forEach(this::apply);
         pending.clear();
@@ -207,8 +208,8 @@ final class WalReplay {
     }
 
     /** Corruption whose group is unknown, so that every group may have lost entries. */
-    Optional<CorruptionException> unattributed() {
-        return unattributed;
+    Optional<CorruptionException> unattributedCorruption() {
+        return unattributedCorruption;
     }
 
     /** The first corruption in each segment, including that of obsolete records. */

@@ -22,11 +22,11 @@ final class WalSpace {
     private final Disk disk;
     private final int segmentBytes;
     private final WalSegments segments;
-    private final Reserve forWrites;
-    private final Reserve forCopies;
-    private final Reserve forElections;
+    private final Reserve writeReserve;
+    private final Reserve copyReserve;
+    private final Reserve electionReserve;
     private boolean hasSpare;
-    private boolean lentToCollector;
+    private boolean releasedForCollector;
     private volatile boolean probed;
     private volatile boolean full;
 
@@ -34,9 +34,9 @@ final class WalSpace {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.segments = segments;
-        forWrites = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
-        forElections = Reserve.forElections(disk, Math.min(Preallocation.reserve(segmentBytes), segmentBytes / 4));
-        forCopies =
+        writeReserve = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
+        electionReserve = Reserve.forElections(disk, Math.min(Preallocation.reserve(segmentBytes), segmentBytes / 4));
+        copyReserve =
                 new Reserve(disk, SharedNames.COLLECTION_RESERVE, segmentBytes + Preallocation.reserve(segmentBytes));
     }
 
@@ -60,12 +60,12 @@ final class WalSpace {
     }
 
     void probe() throws IOException {
-        full = lentToCollector || !(ensureReserves() || (releaseSpare() && ensureReserves()));
+        full = releasedForCollector || !(ensureReserves() || (releaseSpare() && ensureReserves()));
         probed = true;
     }
 
     private boolean ensureReserves() throws IOException {
-        return forElections.ensure() && (!segments.hasSealed() || forCopies.ensure()) && forWrites.ensure();
+        return electionReserve.ensure() && (!segments.hasSealed() || copyReserve.ensure()) && writeReserve.ensure();
     }
 
     /** Runs an allocation for a record of this kind, releasing reserves until it succeeds. */
@@ -88,26 +88,26 @@ final class WalSpace {
         }
         full = true;
         probed = false;
-        if (forWrites.release()) {
+        if (writeReserve.release()) {
             return true;
         }
-        lentToCollector = kind == WalLabel.MOVED && forCopies.release();
-        return lentToCollector;
+        releasedForCollector = kind == WalLabel.MOVED && copyReserve.release();
+        return releasedForCollector;
     }
 
     /** Releases some space for a snapshot, and returns whether there was any. */
-    boolean lend() throws IOException {
+    boolean releaseForSnapshot() throws IOException {
         probed = false;
-        return releaseSpare() || forCopies.lend() || forWrites.lend();
+        return releaseSpare() || copyReserve.lend() || writeReserve.lend();
     }
 
     void growForElection(DiskFile segment, long size) throws IOException {
         probed = false;
-        forElections.grow(segment, size);
+        electionReserve.grow(segment, size);
     }
 
-    void requireNotLent() throws DiskFullException {
-        if (lentToCollector) {
+    void requireNotReleasedForCollector() throws DiskFullException {
+        if (releasedForCollector) {
             throw new DiskFullException(new IOException("garbage collection needs the remaining space"));
         }
     }
@@ -150,7 +150,7 @@ final class WalSpace {
             disk.rename(name, SharedNames.SPARE);
             hasSpare = true;
         }
-        lentToCollector = false;
+        releasedForCollector = false;
         if (full) {
             probe(); // take the reserves back before appends use the space
         }
@@ -158,7 +158,7 @@ final class WalSpace {
 
     void releaseAll() throws IOException {
         releaseSpare();
-        forWrites.release();
-        forCopies.release();
+        writeReserve.release();
+        copyReserve.release();
     }
 }

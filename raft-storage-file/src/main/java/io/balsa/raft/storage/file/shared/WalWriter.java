@@ -81,7 +81,7 @@ final class WalWriter implements Closeable {
     /**
      * Requires this catalog version to be durable before any later record is written, and before the next sync returns.
      */
-    void require(long catalogVersion) {
+    void requireCatalogVersion(long catalogVersion) {
         requiredVersion.accumulateAndGet(catalogVersion, Math::max);
     }
 
@@ -126,28 +126,28 @@ final class WalWriter implements Closeable {
                     || run.filter(Preallocation::mayUseElectionReserve).isEmpty()) {
                 throw e;
             }
-            space.growForElection(file, sizeWith(length));
+            space.growForElection(file, sizeNeededFor(length));
             allocated = file.size();
         }
     }
 
     private void ensureCapacity(int kind, int length) throws IOException {
         if (kind == WalLabel.RUN) {
-            space.requireNotLent();
+            space.requireNotReleasedForCollector();
         }
-        if (end.position() > 0 && sizeWith(length) > segmentBytes) {
+        if (end.position() > 0 && sizeNeededFor(length) > segmentBytes) {
             space.allocate(kind, () -> space.createSegment(end.segment() + 1));
             seal();
         }
-        if (sizeWith(length) > allocated) {
-            space.allocate(kind, () -> grow(sizeWith(length)));
+        if (sizeNeededFor(length) > allocated) {
+            space.allocate(kind, () -> grow(sizeNeededFor(length)));
         }
     }
 
     /**
      * The segment size needed for this body, a summary and the end record, so that sealing and closing need no space.
      */
-    private long sizeWith(int length) {
+    private long sizeNeededFor(int length) {
         return end.position()
                 + WalHeader.recordBytes(length)
                 + 2L * WalHeader.BYTES
@@ -281,10 +281,10 @@ final class WalWriter implements Closeable {
     }
 
     /** Releases some space for a snapshot, and returns whether there was any. */
-    boolean lendSpace() {
-        boolean[] lent = {false};
-        locked(() -> lent[0] = space.lend());
-        return lent[0];
+    boolean releaseForSnapshot() {
+        boolean[] released = {false};
+        locked(() -> released[0] = space.releaseForSnapshot());
+        return released[0];
     }
 
     /** Removes a segment that lies before the durable start of the log. */

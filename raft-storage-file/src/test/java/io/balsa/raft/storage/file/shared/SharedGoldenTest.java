@@ -70,7 +70,7 @@ class SharedGoldenTest {
     void marksAnInterruptedDiscard() throws IOException {
         CatalogEntry entry = CatalogEntry.absent(7)
                 .created(new IdentityFile(REPLICA, MEMBERS))
-                .promising(new LogPosition(4, 2))
+                .withPromisedAtLeast(new LogPosition(4, 2))
                 .withSyncedSnapshot(CatalogEntry.DISCARDING);
 
         GoldenFiles.assertGolden("format3-discard-entry", entry.encode());

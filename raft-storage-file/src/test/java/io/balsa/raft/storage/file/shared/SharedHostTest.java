@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SharedHostTest {
 
-    private static final List<Member> ALONE = List.of(Member.of(1, "local:1"));
+    private static final List<Member> SOLE_MEMBER = List.of(Member.of(1, "local:1"));
     private static final RaftConfig CONFIG = RaftConfig.builder()
             .electionTimeout(Duration.ofMillis(200))
             .heartbeatInterval(Duration.ofMillis(20))
@@ -74,13 +74,13 @@ class SharedHostTest {
         return host;
     }
 
-    private static String count(RaftNode node) {
+    private static String increment(RaftNode node) {
         node.awaitLeader().join();
         return new String(node.propose(new byte[1000]).join().result(), StandardCharsets.UTF_8);
     }
 
     @Test
-    void aSingleGroupsSnapshotContinuesAsAGroup(@TempDir Path old) {
+    void importsAStandaloneNodesSnapshotAsAGroup(@TempDir Path old) {
         try (RaftNode node = RaftNode.builder()
                 .cluster("orders")
                 .id(1)
@@ -91,7 +91,7 @@ class SharedHostTest {
                 .config(CONFIG)
                 .build()) {
             node.start();
-            count(node);
+            increment(node);
             node.snapshots().trigger().join();
         }
 
@@ -104,20 +104,20 @@ class SharedHostTest {
             assertThatThrownBy(() -> group.seed(host, source.info(), new ByteArrayInputStream(bytes, 0, 9)))
                     .isInstanceOf(DamagedSnapshotException.class);
             group.seed(host, source.info(), new ByteArrayInputStream(bytes));
-            group.forceMembership(Membership.ofVoters(ALONE));
+            group.forceMembership(Membership.ofVoters(SOLE_MEMBER));
         }
 
         try (RaftHost host = start()) {
-            assertThat(count(host.group(7))).isEqualTo("2");
+            assertThat(increment(host.group(7))).isEqualTo("2");
         }
     }
 
     @Test
     void aGroupSnapshotsPastCorruptionThatTheScrubberFinds() throws IOException {
         try (RaftHost host = start()) {
-            RaftNode node = host.create(7, ALONE).join();
+            RaftNode node = host.create(7, SOLE_MEMBER).join();
             for (int i = 0; i < 10; i++) {
-                count(node);
+                increment(node);
             }
             try (DiskFile file = new NioDisk(directory).open(SharedNames.segment(1))) {
                 file.writeAll(ByteBuffer.wrap(new byte[] {1}), 500);
@@ -129,7 +129,7 @@ class SharedHostTest {
         }
 
         try (RaftHost host = start()) {
-            assertThat(count(host.group(7))).isEqualTo("11");
+            assertThat(increment(host.group(7))).isEqualTo("11");
         }
     }
 }
