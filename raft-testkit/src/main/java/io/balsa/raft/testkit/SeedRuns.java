@@ -7,8 +7,8 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
-import io.balsa.raft.testkit.workload.Answers;
 import io.balsa.raft.testkit.workload.CommandWorkload;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.UserFault;
 import io.balsa.raft.testkit.world.RunResult;
 import java.time.Duration;
@@ -121,7 +121,7 @@ final class SeedRuns<M extends StateMachine> {
     }
 
     private static SimulationTotals totalsOf(RunResult result) {
-        Answers answers = result.answers();
+        OutcomeCounts answers = result.answers();
         return new SimulationTotals(
                 Duration.ofNanos(result.simulatedNanos()),
                 result.events(),
@@ -129,10 +129,10 @@ final class SeedRuns<M extends StateMachine> {
                 result.coverage().of(Counter.ELECTIONS_WON),
                 result.scheduledFaults(),
                 result.crashes(),
-                answers.of(Answers.Kind.ACKNOWLEDGED),
-                answers.of(Answers.Kind.UNKNOWN),
-                answers.of(Answers.Kind.REFUSED),
-                answers.of(Answers.Kind.READ) + answers.of(Answers.Kind.READ_LOCALLY));
+                answers.of(OutcomeCounts.Kind.ACKNOWLEDGED),
+                answers.of(OutcomeCounts.Kind.UNKNOWN),
+                answers.of(OutcomeCounts.Kind.REFUSED),
+                answers.of(OutcomeCounts.Kind.READ) + answers.of(OutcomeCounts.Kind.READ_LOCALLY));
     }
 
     private SimulationFailure failureOf(Plan plan, Throwable found) {

@@ -7,7 +7,7 @@ import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import io.balsa.raft.testkit.SimulatedDisk.Faults;
 import io.balsa.raft.testkit.SimulatedDisk.Rot;
-import io.balsa.raft.testkit.StorageScenario.Found;
+import io.balsa.raft.testkit.StorageScenario.Recovered;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +24,7 @@ class BitRotTest {
 
     private enum Outcome {
         REFUSED,
-        WHOLE,
+        INTACT,
         WITHOUT_LAST_BATCH
     }
 
@@ -37,9 +37,9 @@ class BitRotTest {
         files.merge(file + " " + outcome, 1, Integer::sum);
     }
 
-    private int count(Outcome outcome, String what) {
+    private int count(Outcome outcome, String label) {
         int times = outcomes.getOrDefault(outcome, 0);
-        System.out.printf("%s: %d %s%n", what, times, outcome);
+        System.out.printf("%s: %d %s%n", label, times, outcome);
         return times;
     }
 
@@ -62,10 +62,10 @@ class BitRotTest {
             assertThat(outcome).as("seed %d, %s", seed, rot).isNotEqualTo(Outcome.WITHOUT_LAST_BATCH);
             count(outcome, rot);
         }
-        String what = "closed, rot " + (onlyWritten ? "in what was written" : "anywhere");
-        assertThat(count(Outcome.REFUSED, what)).isGreaterThan(SEEDS / 5);
-        assertThat(count(Outcome.WHOLE, what)).isGreaterThan(SEEDS / 20);
-        System.out.println(what + ", by file: " + files);
+        String label = "closed, rot " + (onlyWritten ? "in what was written" : "anywhere");
+        assertThat(count(Outcome.REFUSED, label)).isGreaterThan(SEEDS / 5);
+        assertThat(count(Outcome.INTACT, label)).isGreaterThan(SEEDS / 20);
+        System.out.println(label + ", by file: " + files);
     }
 
     @ParameterizedTest(name = "only where something was written: {0}")
@@ -83,11 +83,11 @@ class BitRotTest {
             Rot rot = rot(disk, draws, onlyWritten);
             count(outcomeOf(seed, scenario, disk, rot), rot);
         }
-        String what = "crashed, rot " + (onlyWritten ? "in what was written" : "anywhere");
-        assertThat(count(Outcome.REFUSED, what)).isGreaterThan(SEEDS / 5);
-        assertThat(count(Outcome.WHOLE, what)).isGreaterThan(SEEDS / 20);
-        assertThat(count(Outcome.WITHOUT_LAST_BATCH, what)).isGreaterThan(SEEDS / 50);
-        System.out.println(what + ", by file: " + files);
+        String label = "crashed, rot " + (onlyWritten ? "in what was written" : "anywhere");
+        assertThat(count(Outcome.REFUSED, label)).isGreaterThan(SEEDS / 5);
+        assertThat(count(Outcome.INTACT, label)).isGreaterThan(SEEDS / 20);
+        assertThat(count(Outcome.WITHOUT_LAST_BATCH, label)).isGreaterThan(SEEDS / 50);
+        System.out.println(label + ", by file: " + files);
     }
 
     @Test
@@ -101,14 +101,14 @@ class BitRotTest {
             Rot rot = rot(disk, draws, true);
             try {
                 assertThat(scenario.readAll()).as("seed %d, %s", seed, rot).isEqualTo(scenario.log());
-                count(Outcome.WHOLE, rot);
+                count(Outcome.INTACT, rot);
             } catch (CorruptionException e) {
-                requireGoodReason(seed, rot, e);
+                requireAccurateLocation(seed, rot, e);
                 count(Outcome.REFUSED, rot);
             }
         }
         assertThat(count(Outcome.REFUSED, "read while open")).isGreaterThan(SEEDS / 5);
-        assertThat(count(Outcome.WHOLE, "read while open")).isGreaterThan(SEEDS / 20);
+        assertThat(count(Outcome.INTACT, "read while open")).isGreaterThan(SEEDS / 20);
     }
 
     private static Rot rot(SimulatedDisk disk, Draws draws, boolean onlyWritten) {
@@ -116,15 +116,15 @@ class BitRotTest {
     }
 
     private Outcome outcomeOf(int seed, StorageScenario scenario, SimulatedDisk disk, Rot rot) {
-        Found found;
+        Recovered found;
         try {
-            found = StorageScenario.find(disk);
+            found = StorageScenario.recover(disk);
         } catch (StorageException e) {
-            requireGoodReason(seed, rot, e);
+            requireAccurateLocation(seed, rot, e);
             return Outcome.REFUSED;
         }
-        if (scenario.isWhole(found)) {
-            return Outcome.WHOLE;
+        if (scenario.isFinalState(found)) {
+            return Outcome.INTACT;
         }
         assertThat(scenario.permitsWithoutLastBatch(found))
                 .as("seed %d, %s: a wrong or shorter store was found, %s", seed, rot, found)
@@ -132,11 +132,11 @@ class BitRotTest {
         return Outcome.WITHOUT_LAST_BATCH;
     }
 
-    private static void requireGoodReason(int seed, Rot rot, StorageException e) {
-        assertThat(e).as("seed %d, %s", seed, rot).isInstanceOfSatisfying(CorruptionException.class, damage -> {
-            assertThat(damage.file()).isEqualTo(rot.file());
-            assertThat(damage.offset()).isLessThanOrEqualTo(rot.offset());
-            assertThat(damage).hasMessageContaining(rot.file() + ", byte " + damage.offset());
+    private static void requireAccurateLocation(int seed, Rot rot, StorageException e) {
+        assertThat(e).as("seed %d, %s", seed, rot).isInstanceOfSatisfying(CorruptionException.class, corruption -> {
+            assertThat(corruption.file()).isEqualTo(rot.file());
+            assertThat(corruption.offset()).isLessThanOrEqualTo(rot.offset());
+            assertThat(corruption).hasMessageContaining(rot.file() + ", byte " + corruption.offset());
         });
     }
 }

@@ -40,7 +40,7 @@ class DiskFailureTest {
             if (failure == null) { // a file's read is the only operation that is repeated
                 assertThat(faults.hitOperation()).isEqualTo("READ");
                 disk.crash(Crash.LOSE_ALL, new Draws(operation));
-                assertThat(scenario.isWhole(StorageScenario.find(disk))).isTrue();
+                assertThat(scenario.isFinalState(StorageScenario.recover(disk))).isTrue();
                 continue;
             }
             String file = faults.hitFile();
@@ -53,13 +53,13 @@ class DiskFailureTest {
             failures.merge(faults.hitOperation(), 1, Integer::sum);
 
             long operations = faults.operations();
-            assertThatThrownBy(scenario::goOn).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(scenario::syncAgain).isInstanceOf(RuntimeException.class);
             assertThat(faults.operations()).as("nothing is tried again").isEqualTo(operations);
 
             disk.crash(Crash.PROCESS_ONLY, new Draws(operation));
-            assertThat(scenario.permits(StorageScenario.find(disk))).isTrue();
+            assertThat(scenario.permits(StorageScenario.recover(disk))).isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(operation));
-            assertThat(scenario.permits(StorageScenario.find(disk)))
+            assertThat(scenario.permits(StorageScenario.recover(disk)))
                     .as("what was found is durable")
                     .isTrue();
         }
@@ -120,25 +120,25 @@ class DiskFailureTest {
                     .hasMessageMatching(
                             "(no disk space for .* in disk|.* in disk (could not be written|cannot be opened)): .*: No space left on device");
             if (failure instanceof StorageFullException) {
-                scenario.goOn(); // detected before anything was written, so the store is unchanged
+                scenario.syncAgain(); // detected before anything was written, so the store is unchanged
             } else {
-                assertThatThrownBy(scenario::goOn).isInstanceOf(RuntimeException.class);
+                assertThatThrownBy(scenario::syncAgain).isInstanceOf(RuntimeException.class);
             }
 
             disk.crash(Crash.PROCESS_ONLY, new Draws(capacity));
             boolean bootstrapped = scenario.log().size() > 1;
             if (bootstrapped) {
-                assertThat(scenario.permits(StorageScenario.find(disk)))
+                assertThat(scenario.permits(StorageScenario.recover(disk)))
                         .as("still full")
                         .isTrue();
             }
             disk.crash(Crash.KEEP_RANDOM, new Draws(capacity));
             disk.capacity(Long.MAX_VALUE);
-            assertThat(scenario.permits(StorageScenario.find(disk)))
+            assertThat(scenario.permits(StorageScenario.recover(disk)))
                     .as("room again")
                     .isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(capacity));
-            StorageScenario.Found found = StorageScenario.find(disk);
+            StorageScenario.Recovered found = StorageScenario.recover(disk);
             disk.crash(Crash.LOSE_ALL, new Draws(capacity));
             FileStorage storage = StorageScenario.storageOn(disk);
             StorageScenario.open(storage);
@@ -168,7 +168,7 @@ class DiskFailureTest {
 
             assertThat(scenario.readAll()).isEqualTo(scenario.log());
             disk.crash(Crash.LOSE_ALL, draws);
-            assertThat(scenario.isWhole(StorageScenario.find(disk)))
+            assertThat(scenario.isFinalState(StorageScenario.recover(disk)))
                     .as("seed %d", seed)
                     .isTrue();
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.SimulatedDisk.Crash;
 import io.balsa.raft.testkit.SimulatedDisk.PowerCut;
-import io.balsa.raft.testkit.StorageScenario.Found;
+import io.balsa.raft.testkit.StorageScenario.Recovered;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DiskPowerCutTest {
 
     private static final List<Crash> MODES = List.of(Crash.values());
-    private static final double[] PARTS = {0, 0.3, 0.7, 1};
+    private static final double[] COMPLETED_FRACTIONS = {0, 0.3, 0.7, 1};
     private static final int SEEDS = 3;
     private static final int STEPS = 40;
 
@@ -36,28 +36,29 @@ class DiskPowerCutTest {
     void everyOperation(Crash mode) {
         int before = cuts;
         for (int seed = 1; seed <= SEEDS; seed++) {
-            for (double part : PARTS) {
+            for (double fraction : COMPLETED_FRACTIONS) {
                 boolean cut = true;
                 for (int operation = 0; cut; operation++) {
-                    cut = cutAt(seed, part, operation, mode);
+                    cut = cutAt(seed, fraction, operation, mode);
                     cuts += cut ? 1 : 0;
                 }
             }
         }
-        assertThat(cuts - before).isGreaterThan(100 * SEEDS * PARTS.length);
+        assertThat(cuts - before).isGreaterThan(100 * SEEDS * COMPLETED_FRACTIONS.length);
     }
 
-    private static boolean cutAt(int seed, double part, int operation, Crash mode) {
-        FailAt power = FailAt.powerCut(part).after(operation);
+    private static boolean cutAt(int seed, double fraction, int operation, Crash mode) {
+        FailAt power = FailAt.powerCut(fraction).after(operation);
         SimulatedDisk disk = new SimulatedDisk("disk", power);
         StorageScenario scenario = new StorageScenario(disk, new Draws(seed));
         boolean cut = isCut(() -> scenario.run(STEPS));
-        String what = mode + ", seed " + seed + ", operation " + operation + " (" + power.hit() + "), part " + part;
+        String label =
+                mode + ", seed " + seed + ", operation " + operation + " (" + power.hit() + "), part " + fraction;
         Draws draws = new Draws(31L * operation + seed);
         disk.crash(mode, draws);
         Crash next = mode;
         power.after(draws.nextInt(40));
-        while (isCut(() -> StorageScenario.find(disk))) {
+        while (isCut(() -> StorageScenario.recover(disk))) {
             recoveries++;
             next = MODES.get(draws.nextInt(MODES.size()));
             disk.crash(next, draws);
@@ -65,14 +66,14 @@ class DiskPowerCutTest {
         }
         power.after(Long.MAX_VALUE);
         disk.crash(Crash.PROCESS_ONLY, draws);
-        Found found = StorageScenario.find(disk);
+        Recovered found = StorageScenario.recover(disk);
         recoveries += 2;
-        assertThat(scenario.permits(found)).as("%s, then %s", what, next).isTrue();
+        assertThat(scenario.permits(found)).as("%s, then %s", label, next).isTrue();
 
         disk.crash(Crash.LOSE_ALL, draws);
-        Found again = StorageScenario.find(disk);
+        Recovered again = StorageScenario.recover(disk);
         recoveries++;
-        assertThat(again).as("%s, found once more", what).isEqualTo(found);
+        assertThat(again).as("%s, found once more", label).isEqualTo(found);
         return cut;
     }
 
@@ -93,6 +94,6 @@ class DiskPowerCutTest {
         scenario.run(STEPS);
         disk.crash(Crash.LOSE_ALL, new Draws(1));
 
-        assertThat(scenario.permits(StorageScenario.find(disk))).isFalse();
+        assertThat(scenario.permits(StorageScenario.recover(disk))).isFalse();
     }
 }

@@ -23,8 +23,8 @@ final class FailAt implements Faults {
         return new FailAt(OptionalDouble.empty());
     }
 
-    static FailAt powerCut(double carriedOut) {
-        return new FailAt(OptionalDouble.of(carriedOut));
+    static FailAt powerCut(double completedFraction) {
+        return new FailAt(OptionalDouble.of(completedFraction));
     }
 
     /** Selects the operation to fail, counted from 0 starting now. */

@@ -100,16 +100,17 @@ class FileSetStorageTest {
 
     @Test
     void aFileOnAnotherFileSystemIsCopiedAgainOnlyIfTheCopyIsCorrupt() throws IOException {
-        SnapshotFile far = SnapshotFile.immutable(Path.of("far", "a"), () -> new ByteArrayInputStream(content(LARGE)));
-        store.take(1, far);
+        SnapshotFile onOtherFileSystem =
+                SnapshotFile.immutable(Path.of("far", "a"), () -> new ByteArrayInputStream(content(LARGE)));
+        store.take(1, onOtherFileSystem);
         bytesWritten = 0;
-        store.take(2, far);
+        store.take(2, onOtherFileSystem);
         assertThat(bytesWritten).isLessThan(LARGE / 20);
 
         store.flip(store.files("file").get(0), LARGE - 1);
-        store.take(3, far);
+        store.take(3, onOtherFileSystem);
 
-        assertThat(store.read(3)).isEqualTo(ByteBuffer.wrap(stream(far)));
+        assertThat(store.read(3)).isEqualTo(ByteBuffer.wrap(stream(onOtherFileSystem)));
     }
 
     @Test

@@ -26,23 +26,23 @@ class SimulatedDiskTest {
     private final Draws draws = new Draws(1);
 
     /** Faults that are changed while the disk is used. */
-    private static final class Switch implements Faults {
+    private static final class MutableFaults implements Faults {
 
-        private Faults now = NONE;
-        private int most = Integer.MAX_VALUE;
+        private Faults delegate = NONE;
+        private int maxBytes = Integer.MAX_VALUE;
 
         @Override
         public void before(Operation operation, String file) throws IOException {
-            now.before(operation, file);
+            delegate.before(operation, file);
         }
 
         @Override
         public int atMost(Operation operation, String file, int bytes) {
-            return Math.min(bytes, most);
+            return Math.min(bytes, maxBytes);
         }
     }
 
-    private final Switch faults = new Switch();
+    private final MutableFaults faults = new MutableFaults();
     private final SimulatedDisk disk = new SimulatedDisk("disk", faults);
 
     private DiskFile durable(String name, String text) throws IOException {
@@ -63,10 +63,10 @@ class SimulatedDiskTest {
         return new String(bytes.array(), 0, bytes.limit(), StandardCharsets.US_ASCII);
     }
 
-    private void cutAt(Operation cut, double part) {
-        faults.now = (operation, file) -> {
+    private void cutAt(Operation cut, double fraction) {
+        faults.delegate = (operation, file) -> {
             if (operation == cut) {
-                throw new PowerCut(part);
+                throw new PowerCut(fraction);
             }
         };
     }
@@ -74,9 +74,9 @@ class SimulatedDiskTest {
     @ParameterizedTest(name = "{0} carried out: {1}")
     @CsvSource({"0, 0123456789", "0.5, abcde56789", "0.99, abcdefghi9", "1, abcdefghij"})
     @DisplayName("can lose power during a write, which may then be partial")
-    void powerCutInAWrite(double part, String expected) throws IOException {
+    void powerCutInAWrite(double fraction, String expected) throws IOException {
         DiskFile file = durable("file", "0123456789");
-        cutAt(Operation.WRITE, part);
+        cutAt(Operation.WRITE, fraction);
 
         assertThatThrownBy(() -> write(file, "abcdefghij", 0)).isInstanceOf(PowerCut.class);
 
@@ -87,15 +87,15 @@ class SimulatedDiskTest {
     @ParameterizedTest(name = "{0} carried out: {1}")
     @CsvSource({"0, false", "0.4, false", "0.5, true", "1, true"})
     @DisplayName("can lose power during any other operation, which then happens completely or not at all")
-    void powerCutInAnotherOperation(double part, boolean done) throws IOException {
+    void powerCutInAnotherOperation(double fraction, boolean done) throws IOException {
         DiskFile file = durable("file", "old");
         write(file, "new", 0);
-        cutAt(Operation.FORCE, part);
+        cutAt(Operation.FORCE, fraction);
         assertThatThrownBy(file::force).isInstanceOf(PowerCut.class);
         disk.crash(Crash.LOSE_ALL, draws);
         assertThat(read("file")).isEqualTo(done ? "new" : "old");
 
-        cutAt(Operation.RENAME, part);
+        cutAt(Operation.RENAME, fraction);
         assertThatThrownBy(() -> disk.rename("file", "other")).isInstanceOf(PowerCut.class);
         disk.crash(Crash.PROCESS_ONLY, draws);
         assertThat(disk.list()).containsExactly(done ? "other" : "file");
@@ -103,11 +103,11 @@ class SimulatedDiskTest {
 
     @Test
     @DisplayName("fails every operation without power, and invalidates open handles for good")
-    void isDeadWithoutPower() throws IOException {
+    void failsWithoutPower() throws IOException {
         DiskFile file = durable("file", "0123456789");
         cutAt(Operation.WRITE, 0);
         assertThatThrownBy(() -> write(file, "a", 0)).isInstanceOf(PowerCut.class);
-        faults.now = Faults.NONE;
+        faults.delegate = Faults.NONE;
 
         assertThatThrownBy(file::force).isInstanceOf(PowerCut.class);
         assertThatThrownBy(file::size).isInstanceOf(PowerCut.class);
@@ -128,7 +128,7 @@ class SimulatedDiskTest {
     @DisplayName("may read and write fewer bytes than it is asked to")
     void shortReadsAndWrites() throws IOException {
         DiskFile file = durable("file", "");
-        faults.most = 3;
+        faults.maxBytes = 3;
 
         assertThat(file.write(ByteBuffer.wrap(new byte[10]), 0)).isEqualTo(3);
         write(file, "0123456789", 0);
@@ -162,13 +162,13 @@ class SimulatedDiskTest {
     void failedSync() throws IOException {
         DiskFile file = durable("file", "0123456789");
         write(file, "abc", 0);
-        faults.now = (operation, name) -> {
+        faults.delegate = (operation, name) -> {
             if (operation == Operation.FORCE) {
                 throw new IOException("Input/output error");
             }
         };
         assertThatThrownBy(file::force).hasMessage("Input/output error");
-        faults.now = Faults.NONE;
+        faults.delegate = Faults.NONE;
         assertThat(read("file")).as("the system remembers").isEqualTo("abc3456789");
         write(file, "B", 1);
         file.force();
@@ -180,7 +180,7 @@ class SimulatedDiskTest {
 
     @Test
     @DisplayName("keeps both a truncation and later growth or neither, and never shows the truncated data")
-    void cutAndGrown() throws IOException {
+    void truncatedAndGrown() throws IOException {
         DiskFile file = durable("file", "0123456789");
         file.truncate(4);
         file.preallocate(8);

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A simulation closes every state machine and snapshot writer once")
 class SimulationClosesTest {
 
-    private final List<Database> made = new ArrayList<>();
+    private final List<Database> created = new ArrayList<>();
 
     private class Database implements StateMachine, AutoCloseable {
         private int closed;
         private int openWriters;
 
         Database() {
-            made.add(this);
+            created.add(this);
         }
 
         @Override
@@ -60,7 +60,7 @@ class SimulationClosesTest {
 
     @AfterEach
     void allAreClosedOnce() {
-        assertThat(made).extracting(database -> database.closed).containsOnly(1);
+        assertThat(created).extracting(database -> database.closed).containsOnly(1);
     }
 
     @Test
@@ -77,7 +77,7 @@ class SimulationClosesTest {
     @DisplayName("after a run that fails")
     void failing() {
         Simulation<Database> simulation =
-                Simulation.of(Database::new).state(made::indexOf).seeds(1, 1);
+                Simulation.of(Database::new).state(created::indexOf).seeds(1, 1);
 
         assertThat(simulation.run().failures())
                 .extracting(SimulationFailure::kind)

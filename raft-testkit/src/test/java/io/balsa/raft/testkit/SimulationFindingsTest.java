@@ -19,7 +19,7 @@ class SimulationFindingsTest {
     /** Computes the result of the n-th command in the m-th state machine instance; both numbers start at 1. */
     @FunctionalInterface
     private interface Behaviour {
-        String answer(int instance, int command);
+        String result(int instance, int command);
     }
 
     private static Simulation<StateMachine> of(Behaviour behaviour) {
@@ -28,14 +28,14 @@ class SimulationFindingsTest {
                     int instance = instances.incrementAndGet();
                     AtomicInteger commands = new AtomicInteger();
                     return command -> behaviour
-                            .answer(instance, commands.incrementAndGet())
+                            .result(instance, commands.incrementAndGet())
                             .getBytes(UTF_8);
                 })
                 .servers(3)
                 .seeds(1, 1);
     }
 
-    private static SimulationFailure found(Simulation<?> simulation) {
+    private static SimulationFailure onlyFailure(Simulation<?> simulation) {
         SimulationReport report = simulation.run();
         assertThat(report.failures()).hasSize(1);
         return report.failures().get(0);
@@ -65,7 +65,7 @@ class SimulationFindingsTest {
     void sharedCounter() {
         AtomicInteger shared = new AtomicInteger();
 
-        SimulationFailure failure = found(of((instance, command) -> "" + shared.incrementAndGet()));
+        SimulationFailure failure = onlyFailure(of((instance, command) -> "" + shared.incrementAndGet()));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(1));
@@ -79,7 +79,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("returns its own identity, at the first command")
     void identity() {
-        SimulationFailure failure = found(of((instance, command) -> "I am " + instance));
+        SimulationFailure failure = onlyFailure(of((instance, command) -> "I am " + instance));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(1));
@@ -88,7 +88,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("diverges later, at the first divergent command")
     void laterDifference() {
-        SimulationFailure failure = found(of((instance, command) -> command < 5 ? "" : "I am " + instance));
+        SimulationFailure failure = onlyFailure(of((instance, command) -> command < 5 ? "" : "I am " + instance));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(5));
@@ -99,7 +99,7 @@ class SimulationFindingsTest {
     void sameInstance() {
         StateMachine one = command -> new byte[0];
 
-        SimulationFailure failure = found(Simulation.of(() -> one).seeds(1, 1));
+        SimulationFailure failure = onlyFailure(Simulation.of(() -> one).seeds(1, 1));
 
         assertThat(failure.kind()).isEqualTo(Kind.SUPPLIER);
         assertThat(failure.message()).startsWith("the supplier returned the same state machine twice");
@@ -109,7 +109,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("throws on some replicas only, at that command")
     void throwsOnSome() {
-        SimulationFailure failure = found(of((instance, command) -> {
+        SimulationFailure failure = onlyFailure(of((instance, command) -> {
             if (instance % 2 == 0 && command == 3) {
                 throw new IllegalStateException("not here");
             }
@@ -144,8 +144,8 @@ class SimulationFindingsTest {
 
     @Test
     @DisplayName("returns null")
-    void answersNull() {
-        SimulationFailure failure = found(Simulation.of(NullResult::new).seeds(1, 1));
+    void returnsNull() {
+        SimulationFailure failure = onlyFailure(Simulation.of(NullResult::new).seeds(1, 1));
 
         assertThat(failure.kind()).isEqualTo(Kind.EXCEPTION);
         assertThat(failure.message()).startsWith("the state machine returned null at index ");
@@ -191,7 +191,7 @@ class SimulationFindingsTest {
                 .seeds(1, 1);
 
         simulation.run().assertPassed();
-        SimulationFailure failure = found(simulation.state(HiddenState::state));
+        SimulationFailure failure = onlyFailure(simulation.state(HiddenState::state));
 
         assertThat(failure.kind()).isEqualTo(Kind.STATE);
         assertThat(failure.index()).hasValue(indexOfCommand(3));
@@ -202,7 +202,7 @@ class SimulationFindingsTest {
     void differentQuery() {
         AtomicInteger instances = new AtomicInteger();
 
-        SimulationFailure failure = found(Simulation.of(() -> new HiddenState(instances.incrementAndGet()))
+        SimulationFailure failure = onlyFailure(Simulation.of(() -> new HiddenState(instances.incrementAndGet()))
                 .queries(random -> HiddenState::state)
                 .seeds(1, 1));
 
@@ -215,8 +215,11 @@ class SimulationFindingsTest {
     void leakingQuery() {
         Simulation<ExposedList> simulation = Simulation.of(ExposedList::new).seeds(1, 1);
 
-        simulation.queries(random -> machine -> List.copyOf(machine.held)).run().assertPassed();
-        SimulationFailure failure = found(simulation.queries(random -> machine -> machine.held));
+        simulation
+                .queries(random -> machine -> List.copyOf(machine.indexes))
+                .run()
+                .assertPassed();
+        SimulationFailure failure = onlyFailure(simulation.queries(random -> machine -> machine.indexes));
 
         assertThat(failure.kind()).isEqualTo(Kind.OPTION);
         assertThat(failure.message()).contains("return a copy");
@@ -224,11 +227,11 @@ class SimulationFindingsTest {
 
     private static final class ExposedList implements StateMachine {
 
-        private final List<Long> held = new ArrayList<>();
+        private final List<Long> indexes = new ArrayList<>();
 
         @Override
         public byte[] apply(Command command) {
-            held.add(command.index());
+            indexes.add(command.index());
             return new byte[0];
         }
     }
@@ -236,7 +239,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("has states that cannot be compared")
     void incomparableState() {
-        SimulationFailure failure = found(of((instance, command) -> "").state(machine -> new Object()));
+        SimulationFailure failure = onlyFailure(of((instance, command) -> "").state(machine -> new Object()));
 
         assertThat(failure.kind()).isEqualTo(Kind.STATE);
         assertThat(failure.message()).contains("needs equals");
@@ -245,7 +248,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("reuses a result array")
     void reusesResult() {
-        SimulationFailure failure = found(Simulation.<StateMachine>of(() -> {
+        SimulationFailure failure = onlyFailure(Simulation.<StateMachine>of(() -> {
                     byte[] reused = new byte[1];
                     return command -> {
                         reused[0]++;
@@ -294,7 +297,7 @@ class SimulationFindingsTest {
     }
 
     private static void assertFault(Simulation<?> simulation, String message) {
-        SimulationFailure failure = found(simulation);
+        SimulationFailure failure = onlyFailure(simulation);
         assertThat(failure.kind()).isEqualTo(Kind.OPTION);
         assertThat(failure.message()).isEqualTo(message);
         assertThat(failure.cause().isPresent()).isEqualTo(message.contains("threw"));
@@ -303,7 +306,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("has a supplier that throws")
     void supplierThrows() {
-        SimulationFailure failure = found(Simulation.<StateMachine>of(() -> {
+        SimulationFailure failure = onlyFailure(Simulation.<StateMachine>of(() -> {
                     throw new IllegalStateException("none left");
                 })
                 .seeds(1, 1));

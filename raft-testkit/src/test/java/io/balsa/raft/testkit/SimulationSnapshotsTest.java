@@ -60,7 +60,7 @@ class SimulationSnapshotsTest {
     }
 
     /** Leaves the count of odd commands out of its snapshots. */
-    private static final class Forgetful extends Counting {
+    private static final class IncompleteSnapshots extends Counting {
 
         @Override
         public void restore(InputStream in) throws IOException {
@@ -70,7 +70,7 @@ class SimulationSnapshotsTest {
     }
 
     /** Writes its state as of the write, not as of the capture. */
-    private static final class Late extends Counting {
+    private static final class LateCapture extends Counting {
 
         @Override
         public Optional<SnapshotWriter> snapshot() {
@@ -118,7 +118,7 @@ class SimulationSnapshotsTest {
     @Test
     @DisplayName("detects that they omit part of the state")
     void incompleteSnapshot() {
-        SimulationReport report = run(Forgetful::new, true);
+        SimulationReport report = run(IncompleteSnapshots::new, true);
 
         assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("restored from a snapshot", "does not hold all");
@@ -136,7 +136,7 @@ class SimulationSnapshotsTest {
     @Test
     @DisplayName("detects that they hold the state at the write instead of the capture")
     void late() {
-        assertSnapshotFailure(run(Late::new, true));
+        assertSnapshotFailure(run(LateCapture::new, true));
     }
 
     @Test

@@ -72,21 +72,21 @@ class SimulationTest {
     @Test
     @DisplayName("has a different hash if commands or results differ")
     void hashCoversCommandsAndResults() {
-        SimulationReport empty = answering(new byte[0]).run();
-        SimulationReport other = answering(new byte[1]).run();
-        SimulationReport asked =
-                answering(new byte[0]).commands(random -> new byte[1]).run();
+        SimulationReport empty = returning(new byte[0]).run();
+        SimulationReport other = returning(new byte[1]).run();
+        SimulationReport otherCommands =
+                returning(new byte[0]).commands(random -> new byte[1]).run();
 
         assertThat(empty.passed()).isTrue();
         assertThat(other.hash()).isNotEqualTo(empty.hash());
-        assertThat(asked.hash()).isNotEqualTo(empty.hash());
+        assertThat(otherCommands.hash()).isNotEqualTo(empty.hash());
     }
 
-    private static Simulation<StateMachine> answering(byte[] answer) {
+    private static Simulation<StateMachine> returning(byte[] result) {
         return Simulation.<StateMachine>of(() -> {
                     // without a captured value, Java would reuse one lambda instance
-                    AtomicInteger own = new AtomicInteger();
-                    return command -> own.incrementAndGet() > 0 ? answer.clone() : new byte[0];
+                    AtomicInteger captured = new AtomicInteger();
+                    return command -> captured.incrementAndGet() > 0 ? result.clone() : new byte[0];
                 })
                 .seeds(3, 1);
     }
@@ -181,16 +181,16 @@ class SimulationTest {
     @Test
     @DisplayName("rejects invalid options")
     void refusesOptions() {
-        refuses(() -> counting().seeds(1, 0), "invalid seed range: 1 is the first of 0 seeds");
-        refuses(
+        assertRejected(() -> counting().seeds(1, 0), "invalid seed range: 1 is the first of 0 seeds");
+        assertRejected(
                 () -> counting().seeds(Long.MAX_VALUE, 2),
                 "invalid seed range: " + Long.MAX_VALUE + " is the first of 2 seeds");
-        refuses(() -> counting().servers(0), "a simulated cluster has 1 to 9 servers, not 0");
-        refuses(() -> counting().servers(10), "a simulated cluster has 1 to 9 servers, not 10");
-        refuses(() -> counting().threads(0), "1 to 1024 threads, not 0");
+        assertRejected(() -> counting().servers(0), "a simulated cluster has 1 to 9 servers, not 0");
+        assertRejected(() -> counting().servers(10), "a simulated cluster has 1 to 9 servers, not 10");
+        assertRejected(() -> counting().threads(0), "1 to 1024 threads, not 0");
     }
 
-    private static void refuses(org.assertj.core.api.ThrowableAssert.ThrowingCallable option, String message) {
+    private static void assertRejected(org.assertj.core.api.ThrowableAssert.ThrowingCallable option, String message) {
         assertThatThrownBy(option).isInstanceOf(IllegalArgumentException.class).hasMessage(message);
     }
 }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 /** A network that delivers only when the test steps it: in order on each link, and in any order across links. */
 final class SteppedNetwork {
 
-    private record Parcel(NodeId from, int group, ByteBuffer payload) {}
+    private record QueuedFrame(NodeId from, int group, ByteBuffer payload) {}
 
     private final Map<NodeId, Transport.Receiver> receivers = new TreeMap<>();
-    private final Map<String, Deque<Parcel>> links = new TreeMap<>();
+    private final Map<String, Deque<QueuedFrame>> links = new TreeMap<>();
 
     Transport transport() {
-        return new End();
+        return new SteppedTransport();
     }
 
     /** Whether a frame was delivered. */
@@ -40,15 +40,15 @@ final class SteppedNetwork {
             return false;
         }
         String link = busy.get(random.nextInt(busy.size()));
-        Parcel parcel = links.getOrDefault(link, new ArrayDeque<>()).remove();
+        QueuedFrame frame = links.getOrDefault(link, new ArrayDeque<>()).remove();
         Transport.Receiver receiver = receivers.get(NodeId.of(Long.parseLong(link.substring(link.indexOf('>') + 1))));
         if (receiver != null) {
-            receiver.onFrame(parcel.from, parcel.group, parcel.payload);
+            receiver.onFrame(frame.from, frame.group, frame.payload);
         }
         return true;
     }
 
-    private final class End implements Transport {
+    private final class SteppedTransport implements Transport {
 
         private @Nullable NodeId self;
 
@@ -66,7 +66,7 @@ final class SteppedNetwork {
             NodeId from = self;
             if (from != null) {
                 links.computeIfAbsent(from.value() + ">" + to.value(), link -> new ArrayDeque<>())
-                        .add(new Parcel(from, frame.group(), frame.joined()));
+                        .add(new QueuedFrame(from, frame.group(), frame.joined()));
             }
         }
 

@@ -25,17 +25,17 @@ final class StorageScenario {
     private static final int SEGMENT_BYTES = 4096;
 
     /** The complete contents of a store. */
-    record Found(StoredState state, List<LogEntry> entries) {}
+    record Recovered(StoredState state, List<LogEntry> entries) {}
 
-    private record Promise(int log, int hardState) {}
+    private record SyncPoint(int log, int hardState) {}
 
     private final SimulatedDisk disk;
     private final Draws draws;
     private final List<List<LogEntry>> logs = new ArrayList<>(List.of(List.of()));
     private final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
     private final List<Integer> hardStateAtLog = new ArrayList<>(List.of(0));
-    private Promise last = new Promise(0, 0);
-    private Promise beforeLast = last;
+    private SyncPoint lastSync = new SyncPoint(0, 0);
+    private SyncPoint previousSync = lastSync;
     private FileStorage storage;
 
     StorageScenario(SimulatedDisk disk, Draws draws) {
@@ -57,16 +57,17 @@ final class StorageScenario {
     }
 
     /** Opens the store on a disk, reads it all, and leaves it open, as a crash would. */
-    static Found find(SimulatedDisk disk) {
+    static Recovered recover(SimulatedDisk disk) {
         FileStorage storage = storageOn(disk);
         StoredState state = open(storage);
-        return new Found(state, entries(storage, state.last().index()));
+        return new Recovered(state, entries(storage, state.last().index()));
     }
 
-    static List<LogEntry> entries(FileStorage storage, long last) {
+    static List<LogEntry> entries(FileStorage storage, long lastIndex) {
         List<LogEntry> entries = new ArrayList<>();
-        while (entries.size() < last) {
-            storage.read(entries.size() + 1, last, Integer.MAX_VALUE).forEach(run -> entries.addAll(run.entries()));
+        while (entries.size() < lastIndex) {
+            storage.read(entries.size() + 1, lastIndex, Integer.MAX_VALUE)
+                    .forEach(run -> entries.addAll(run.entries()));
         }
         return entries;
     }
@@ -116,10 +117,10 @@ final class StorageScenario {
 
     private void sync() {
         storage.sync();
-        Promise made = new Promise(logs.size() - 1, hardStates.size() - 1);
-        if (!made.equals(last)) {
-            beforeLast = last;
-            last = made;
+        SyncPoint reached = new SyncPoint(logs.size() - 1, hardStates.size() - 1);
+        if (!reached.equals(lastSync)) {
+            previousSync = lastSync;
+            lastSync = reached;
         }
     }
 
@@ -135,7 +136,7 @@ final class StorageScenario {
     }
 
     /** Keeps writing after a failure, which a server must not do. */
-    void goOn() {
+    void syncAgain() {
         storage.sync();
     }
 
@@ -150,27 +151,28 @@ final class StorageScenario {
     }
 
     /** Whether this is the scenario's final state. */
-    boolean isWhole(Found found) {
-        return found.entries().equals(log()) && found.state().hardState().equals(hardStates.get(hardStates.size() - 1));
+    boolean isFinalState(Recovered recovered) {
+        return recovered.entries().equals(log())
+                && recovered.state().hardState().equals(hardStates.get(hardStates.size() - 1));
     }
 
     /** Whether this may be found after a crash. */
-    boolean permits(Found found) {
-        return permits(found, last);
+    boolean permits(Recovered recovered) {
+        return permits(recovered, lastSync);
     }
 
     /** Whether this may be found after a crash if the batch that was synced last is corrupt. */
-    boolean permitsWithoutLastBatch(Found found) {
-        return permits(found, beforeLast);
+    boolean permitsWithoutLastBatch(Recovered recovered) {
+        return permits(recovered, previousSync);
     }
 
-    private boolean permits(Found found, Promise promise) {
-        for (int i = promise.log(); i < logs.size(); i++) {
-            int atLeast = Math.max(promise.hardState(), i == promise.log() ? 0 : hardStateAtLog.get(i));
-            if (logs.get(i).equals(found.entries())
+    private boolean permits(Recovered recovered, SyncPoint syncPoint) {
+        for (int i = syncPoint.log(); i < logs.size(); i++) {
+            int atLeast = Math.max(syncPoint.hardState(), i == syncPoint.log() ? 0 : hardStateAtLog.get(i));
+            if (logs.get(i).equals(recovered.entries())
                     && hardStates
                             .subList(atLeast, hardStates.size())
-                            .contains(found.state().hardState())) {
+                            .contains(recovered.state().hardState())) {
                 return true;
             }
         }

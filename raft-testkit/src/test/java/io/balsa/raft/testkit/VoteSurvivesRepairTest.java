@@ -30,7 +30,7 @@ class VoteSurvivesRepairTest {
 
     private static final NodeIdentity SELF = new NodeIdentity("test", new NodeId(1), 0);
     private static final Membership ALONE = Membership.ofVoters(List.of(Member.of(1, "here")));
-    private static final int CHANCES = 40;
+    private static final int SEEDS = 40;
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
@@ -38,11 +38,11 @@ class VoteSurvivesRepairTest {
     void survives(Crash mode) {
         int cuts = 0;
         for (long operation = 0; operation < 40; operation++) {
-            for (int chance = 0; chance < CHANCES; chance++) {
-                cuts += survives(mode, operation, new Draws(chance)) ? 1 : 0;
+            for (int seed = 0; seed < SEEDS; seed++) {
+                cuts += survives(mode, operation, new Draws(seed)) ? 1 : 0;
             }
         }
-        assertThat(cuts).isGreaterThan(10 * CHANCES);
+        assertThat(cuts).isGreaterThan(10 * SEEDS);
     }
 
     /** Returns whether the power was cut at all. */
@@ -65,7 +65,7 @@ class VoteSurvivesRepairTest {
         } catch (PowerCut e) {
             cut = true;
         }
-        faults.calm();
+        faults.cancelPowerCut();
         disk.crash(mode, draws);
 
         HardState found = FileStorage.on(disk).open(SELF, ALONE).hardState();
@@ -79,11 +79,11 @@ class VoteSurvivesRepairTest {
     void survivesACloseThatFailed(Crash mode) {
         int cuts = 0;
         for (long operation = 0; operation < 10; operation++) {
-            for (int chance = 0; chance < CHANCES; chance++) {
-                cuts += survivesACloseThatFailed(mode, operation, new Draws(chance)) ? 1 : 0;
+            for (int seed = 0; seed < SEEDS; seed++) {
+                cuts += survivesACloseThatFailed(mode, operation, new Draws(seed)) ? 1 : 0;
             }
         }
-        assertThat(cuts).isGreaterThanOrEqualTo(2 * CHANCES);
+        assertThat(cuts).isGreaterThanOrEqualTo(2 * SEEDS);
     }
 
     private static boolean survivesACloseThatFailed(Crash mode, long operation, Draws draws) {
@@ -106,7 +106,7 @@ class VoteSurvivesRepairTest {
         } catch (PowerCut e) {
             cut = true;
         }
-        faults.calm();
+        faults.cancelPowerCut();
         disk.crash(mode, draws);
 
         HardState found = FileStorage.on(disk).open(SELF, ALONE).hardState();
@@ -121,27 +121,27 @@ class VoteSurvivesRepairTest {
     private static final class FailOnce implements SimulatedDisk.Faults {
 
         private int syncsToFailure;
-        private long toCut = Long.MAX_VALUE;
-        private double carriedOut;
+        private long operationsToCut = Long.MAX_VALUE;
+        private double completedFraction;
 
         /** Makes the nth sync from now fail. */
-        void failSync(int which) {
-            syncsToFailure = which;
+        void failSync(int n) {
+            syncsToFailure = n;
         }
 
-        void cutPowerAfter(long operations, double part) {
-            toCut = operations;
-            carriedOut = part;
+        void cutPowerAfter(long operations, double fraction) {
+            operationsToCut = operations;
+            completedFraction = fraction;
         }
 
-        void calm() {
-            toCut = Long.MAX_VALUE;
+        void cancelPowerCut() {
+            operationsToCut = Long.MAX_VALUE;
         }
 
         @Override
         public void before(SimulatedDisk.Operation operation, String file) throws IOException {
-            if (toCut-- == 0) {
-                throw new PowerCut(carriedOut);
+            if (operationsToCut-- == 0) {
+                throw new PowerCut(completedFraction);
             }
             if (operation == SimulatedDisk.Operation.FORCE && syncsToFailure-- == 1) {
                 throw new IOException("Input/output error");

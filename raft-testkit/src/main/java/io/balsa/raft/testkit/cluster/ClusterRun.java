@@ -16,7 +16,7 @@ import io.balsa.raft.testkit.scenario.HistoryScenario;
 import io.balsa.raft.testkit.scenario.LifecycleCluster;
 import io.balsa.raft.testkit.scenario.LostMajorityScenario;
 import io.balsa.raft.testkit.scenario.UpgradeScenario;
-import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.RunResult;
@@ -118,7 +118,7 @@ public final class ClusterRun {
             violation = Optional.of(new Violation("A1", "uncaught exception: " + escaped, escaped));
         }
         counters.finish();
-        countAnswers(workload.ledger().answers());
+        countAnswers(workload.ledger().outcomes());
         return new RunResult(
                 plan,
                 world.hash(),
@@ -127,7 +127,7 @@ public final class ClusterRun {
                 oracle.committed(),
                 nemesis.scheduledFaults(),
                 nemesis.supervisor().crashes(),
-                workload.ledger().answers(),
+                workload.ledger().outcomes(),
                 coverage,
                 violation);
     }
@@ -160,15 +160,16 @@ public final class ClusterRun {
         }
     }
 
-    private void countAnswers(Answers answers) {
+    private void countAnswers(OutcomeCounts answers) {
         coverage.count(Counter.OPERATIONS_OK, answers.served());
-        coverage.count(Counter.OPERATIONS_UNKNOWN, answers.of(Answers.Kind.UNKNOWN));
+        coverage.count(Counter.OPERATIONS_UNKNOWN, answers.of(OutcomeCounts.Kind.UNKNOWN));
         coverage.count(
-                Counter.OPERATIONS_FAILED, answers.of(Answers.Kind.REFUSED) + answers.of(Answers.Kind.READ_REFUSED));
-        coverage.count(Counter.CAS_SUCCEEDED, answers.of(Answers.Kind.SWAPPED));
-        coverage.count(Counter.CAS_FAILED, answers.of(Answers.Kind.NOT_SWAPPED));
-        coverage.count(Counter.READS_RETRIED, answers.of(Answers.Kind.READ_RETRIED));
-        coverage.count(Counter.QUERIES_THROWN, answers.of(Answers.Kind.QUERY_THREW));
+                Counter.OPERATIONS_FAILED,
+                answers.of(OutcomeCounts.Kind.REFUSED) + answers.of(OutcomeCounts.Kind.READ_REFUSED));
+        coverage.count(Counter.CAS_SUCCEEDED, answers.of(OutcomeCounts.Kind.SWAPPED));
+        coverage.count(Counter.CAS_FAILED, answers.of(OutcomeCounts.Kind.NOT_SWAPPED));
+        coverage.count(Counter.READS_RETRIED, answers.of(OutcomeCounts.Kind.READ_RETRIED));
+        coverage.count(Counter.QUERIES_THROWN, answers.of(OutcomeCounts.Kind.QUERY_THREW));
     }
 
     private void chaos() {

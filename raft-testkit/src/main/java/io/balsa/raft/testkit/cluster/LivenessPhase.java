@@ -10,7 +10,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.Fault;
-import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.world.Cut;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import java.util.ArrayList;
@@ -200,11 +200,12 @@ final class LivenessPhase {
 
     /** Restarts the clients and directs them to the core, which must serve them. */
     private void serve() {
-        Answers answers = run.workload().ledger().answers();
-        long writes = answers.of(Answers.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
-        long reads = answers.of(Answers.Kind.READ) + REQUESTS_TO_SERVE;
+        OutcomeCounts answers = run.workload().ledger().outcomes();
+        long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
+        long reads = answers.of(OutcomeCounts.Kind.READ) + REQUESTS_TO_SERVE;
         boolean served = run.passUntil(
-                () -> answers.of(Answers.Kind.ACKNOWLEDGED) >= writes && answers.of(Answers.Kind.READ) >= reads,
+                () -> answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) >= writes
+                        && answers.of(OutcomeCounts.Kind.READ) >= reads,
                 boundNanos);
         require("L2", served, "the core has a leader and does not serve");
     }

@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -132,11 +132,11 @@ final class MinorityRules {
                 () -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
             return false;
         }
-        Answers answers = run.workload().ledger().answers();
+        OutcomeCounts answers = run.workload().ledger().outcomes();
         long committed = run.oracle().committed();
-        long writes = answers.of(Answers.Kind.ACKNOWLEDGED);
+        long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED);
         return run.passUntil(
-                () -> run.oracle().committed() > committed && answers.of(Answers.Kind.ACKNOWLEDGED) > writes,
+                () -> run.oracle().committed() > committed && answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) > writes,
                 boundNanos);
     }
 }

@@ -4,7 +4,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.plan.Trait;
-import io.balsa.raft.testkit.workload.Framed;
+import io.balsa.raft.testkit.workload.IndexedSnapshot;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -107,7 +107,7 @@ final class ServerDatabase {
         Map<Long, byte[]> records = database.records();
         if (!records.isEmpty()) {
             try {
-                setup.watcher().onDatabaseRead(server, records, Framed.index(database.data()));
+                setup.watcher().onDatabaseRead(server, records, IndexedSnapshot.readIndex(database.data()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

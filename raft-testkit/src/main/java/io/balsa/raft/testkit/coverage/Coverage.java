@@ -11,8 +11,8 @@ public final class Coverage {
     private static final Mark[] MARKS = Mark.values();
 
     private final Tally<Counter> counts = new Tally<>(COUNTERS);
-    private final Tally<Mark> seen = new Tally<>(MARKS);
-    private final Tally<HostCounter> ofHosts = new Tally<>(HostCounter.values());
+    private final Tally<Mark> marks = new Tally<>(MARKS);
+    private final Tally<HostCounter> hostCounts = new Tally<>(HostCounter.values());
 
     public Coverage() {}
 
@@ -31,12 +31,12 @@ public final class Coverage {
 
     /** Counts one occurrence on a multi-group host. */
     public void count(HostCounter counter) {
-        ofHosts.add(counter, 1);
+        hostCounts.add(counter, 1);
     }
 
     /** Counts one occurrence of a mark. */
     public void see(Mark mark) {
-        seen.add(mark, 1);
+        marks.add(mark, 1);
     }
 
     public long of(Counter counter) {
@@ -44,11 +44,11 @@ public final class Coverage {
     }
 
     public long of(Mark mark) {
-        return seen.of(mark);
+        return marks.of(mark);
     }
 
     public long of(HostCounter counter) {
-        return ofHosts.of(counter);
+        return hostCounts.of(counter);
     }
 
     /** Whether these are runs of multi-group hosts, to which only the floors of {@link HostCounter} apply. */
@@ -59,8 +59,8 @@ public final class Coverage {
     /** Adds what another run has counted. */
     public void add(Coverage other) {
         counts.addAll(other.counts);
-        seen.addAll(other.seen);
-        ofHosts.addAll(other.ofHosts);
+        marks.addAll(other.marks);
+        hostCounts.addAll(other.hostCounts);
     }
 
     /** All non-zero counters, in one line. */
@@ -103,7 +103,7 @@ public final class Coverage {
     public List<Mark> unseenMarks() {
         List<Mark> unseenMarks = new ArrayList<>();
         for (Mark mark : MARKS) {
-            if (mark.waitsFor() == Reachability.REACHABLE && of(mark) == 0) {
+            if (mark.reachability() == Reachability.REACHABLE && of(mark) == 0) {
                 unseenMarks.add(mark);
             }
         }
@@ -124,9 +124,10 @@ public final class Coverage {
             table.append(row(counter, seeds));
         }
         for (Mark mark : MARKS) {
-            if (mark.waitsFor() != Reachability.REACHABLE) {
+            if (mark.reachability() != Reachability.REACHABLE) {
                 table.append(String.format(
-                        "%-52s %12s   %s%n", mark.label(), "", mark.waitsFor().reason()));
+                        "%-52s %12s   %s%n",
+                        mark.label(), "", mark.reachability().reason()));
             } else if (of(mark) == 0) {
                 table.append(String.format("%-52s %12d   NEVER SEEN%n", mark.label(), 0));
             }

@@ -35,16 +35,16 @@ import java.util.Optional;
  */
 public final class CoverageWatch {
 
-    private static final int MOST_SERVERS = 1 << 10;
+    private static final int MAX_SERVERS = 1 << 10;
 
     private final Coverage coverage = new Coverage();
     private final TermLog committedLog = new TermLog();
     private final long electionTimeoutNanos;
     private final List<WatchedServer> byNumber = new ArrayList<>(); // from 1
-    private final Kinds kinds = new Kinds(coverage);
-    private final MessageKinds sent = new MessageKinds(coverage, true);
-    private final MessageKinds received = new MessageKinds(coverage, false);
-    private final Elections elections;
+    private final EventMarks marks = new EventMarks(coverage);
+    private final MessageMarks sent = new MessageMarks(coverage, true);
+    private final MessageMarks received = new MessageMarks(coverage, false);
+    private final ElectionCounts elections;
     private final DurableMajorities majorities = new DurableMajorities(coverage);
     private final MembershipCounts memberships;
     private final SnapshotCounts snapshots;
@@ -53,18 +53,18 @@ public final class CoverageWatch {
     /** Watches a cluster with this initial membership and at most this many servers. */
     public CoverageWatch(Membership initialMembership, RaftConfig config, int servers) {
         this.electionTimeoutNanos = config.electionTimeout().toNanos();
-        if (servers >= MOST_SERVERS || initialMembership.members().lastKey().value() > servers) {
-            throw new IllegalArgumentException("servers have numbers below " + MOST_SERVERS + ", and those of "
+        if (servers >= MAX_SERVERS || initialMembership.members().lastKey().value() > servers) {
+            throw new IllegalArgumentException("servers have numbers below " + MAX_SERVERS + ", and those of "
                     + initialMembership + " are among " + servers);
         }
-        elections = new Elections(coverage, config.maxSyncDelay().toNanos());
+        elections = new ElectionCounts(coverage, config.maxSyncDelay().toNanos());
         memberships = new MembershipCounts(coverage, initialMembership);
         snapshots =
                 new SnapshotCounts(coverage, committedLog, config.snapshots().trailingEntries());
         for (int number = 1; number <= servers; number++) {
             byNumber.add(new WatchedServer(NodeId.of(number), initialMembership, committedLog));
         }
-        adopt();
+        updateVoters();
     }
 
     private WatchedServer server(NodeId id) {
@@ -75,8 +75,8 @@ public final class CoverageWatch {
     }
 
     /** Majorities are those of the membership that was committed last. */
-    private void adopt() {
-        majorities.voters(
+    private void updateVoters() {
+        majorities.setVoters(
                 memberships.latest().voters().stream().map(this::server).toList());
     }
 
@@ -86,14 +86,14 @@ public final class CoverageWatch {
     }
 
     /** The highest term that has had a leader: when it grows, leadership has changed. */
-    public long ledTerm() {
-        return elections.ledTerm();
+    public long highestLeaderTerm() {
+        return elections.highestLeaderTerm();
     }
 
     /** Whether an entry of an earlier term than the present leader's is on a majority and not known to be committed. */
     public boolean isFigure8Near() {
         long term = majorities.termAt(committedLog.last() + 1L);
-        return term != 0 && term < elections.ledTerm();
+        return term != 0 && term < elections.highestLeaderTerm();
     }
 
     // --- server lifecycle ---
@@ -104,8 +104,8 @@ public final class CoverageWatch {
         if (server.incarnations++ > 0) {
             coverage.count(Counter.RESTARTS);
         }
-        server.end();
-        server.begin(found, entries);
+        server.onStopped();
+        server.onStarted(found, entries);
         if (!server.written.isEmpty()) {
             LogPosition last = server.written.get(server.written.size() - 1).lastPosition();
             if (server.log.termAt(last.index()) != last.term()) {
@@ -113,8 +113,8 @@ public final class CoverageWatch {
             }
             server.written.clear();
         }
-        majorities.onFound(server, found.base(), entries);
-        kinds.onRole(server.isVoter() ? RaftRole.FOLLOWER : RaftRole.LEARNER);
+        majorities.onRecovered(server, found.base(), entries);
+        marks.onRole(server.isVoter() ? RaftRole.FOLLOWER : RaftRole.LEARNER);
     }
 
     /**
@@ -152,7 +152,7 @@ public final class CoverageWatch {
         if (server.role == RaftRole.LEADER) {
             elections.onLeadershipEnded(server);
         }
-        server.end();
+        server.onStopped();
     }
 
     /** The whole process paused for this long while it had work to do. */
@@ -181,7 +181,7 @@ public final class CoverageWatch {
         server.statesWritten = 0;
         while (!server.unsynced.isEmpty() && server.unsynced.peek().number() <= number) {
             WatchedServer.Write write = server.unsynced.remove();
-            write.install().ifPresent(snapshot -> majorities.onFound(server, snapshot.last(), List.of()));
+            write.install().ifPresent(snapshot -> majorities.onRecovered(server, snapshot.last(), List.of()));
             for (EntryRun run : write.runs()) {
                 majorities.onDurable(server, run);
             }
@@ -202,7 +202,7 @@ public final class CoverageWatch {
 
     /** An operator was refused a snapshot. Other refusals are seen where they are made, in the core. */
     public void onSnapshotRefused(ChangeRefusal reason) {
-        kinds.onRefusal(reason);
+        marks.onRefusal(reason);
     }
 
     /** An operator's repetition or withdrawal of a change has succeeded. */
@@ -224,18 +224,18 @@ public final class CoverageWatch {
 
     /** Called before a server's core steps this input. */
     public void onStep(NodeId id, RaftCore core, Input input) {
-        input.dispatch(kinds);
+        input.dispatch(marks);
         WatchedServer server = server(id);
         snapshots.onStep(server, core, input);
-        if (input instanceof Input.Received arrived) {
-            onReceived(server, core, arrived.message());
+        if (input instanceof Input.Received delivered) {
+            onReceived(server, core, delivered.message());
         } else if (input instanceof Input.TimePassed time) {
             server.nowNanos = time.nowNanos();
             if (time.nowNanos() - core.nextDeadlineNanos() > electionTimeoutNanos) {
                 coverage.count(Counter.LATE_TIMERS);
             }
         } else if (input instanceof Input.ReadRequested) {
-            onReadAsked(core);
+            onReadRequested(core);
         } else if (input instanceof Input.PeerGone gone && core.leader().equals(Optional.of(gone.peer()))) {
             boolean leads = server(gone.peer()).role == RaftRole.LEADER;
             coverage.count(leads ? Counter.LEADERS_FALSELY_GONE : Counter.LEADERS_GONE);
@@ -246,20 +246,20 @@ public final class CoverageWatch {
 
     private void onReceived(WatchedServer server, RaftCore core, Message message) {
         message.dispatch(received);
-        long late = core.currentTerm() - message.term();
-        if (late >= 1) {
+        long termsLate = core.currentTerm() - message.term();
+        if (termsLate >= 1) {
             coverage.count(Counter.MESSAGES_A_TERM_LATE);
         }
-        if (late >= 2) {
+        if (termsLate >= 2) {
             coverage.count(Counter.MESSAGES_TERMS_LATE);
         }
         if (message instanceof PreVote request) {
-            server.preVotes.add(ifRefused(core, request));
-        } else if (message instanceof ReadRequest && late == 0) {
-            onReadAsked(core);
+            server.preVotes.add(refusalCounter(core, request));
+        } else if (message instanceof ReadRequest && termsLate == 0) {
+            onReadRequested(core);
         } else if (message instanceof InstallSnapshot chunk) {
             snapshots.onArrived(server, core, chunk);
-        } else if (message instanceof Heartbeat && late <= 0 && message.term() != server.heartbeatTerm) {
+        } else if (message instanceof Heartbeat && termsLate <= 0 && message.term() != server.heartbeatTerm) {
             server.heartbeatTerm = message.term();
             if (!core.membership().contains(message.from())) {
                 boolean isMember = core.membership().contains(server.id);
@@ -271,7 +271,7 @@ public final class CoverageWatch {
     /**
      * The counter for a refusal of this pre-vote. A stale request is refused for that reason alone, and does not count.
      */
-    private static Counter ifRefused(RaftCore core, PreVote request) {
+    private static Counter refusalCounter(RaftCore core, PreVote request) {
         if (request.term() < core.currentTerm()) {
             return Counter.MESSAGES_A_TERM_LATE;
         }
@@ -281,7 +281,7 @@ public final class CoverageWatch {
                 : Counter.PRE_VOTES_REFUSED_LOG_BEHIND;
     }
 
-    private void onReadAsked(RaftCore core) {
+    private void onReadRequested(RaftCore core) {
         if (core.role() == RaftRole.LEADER && core.termAt(core.commitIndex()) != core.currentTerm()) {
             coverage.count(Counter.READS_BEFORE_OWN_COMMIT);
         }
@@ -295,11 +295,11 @@ public final class CoverageWatch {
         onCommitted(server, ready);
         memberships.onReady(server, ready);
         for (Notice notice : ready.notices()) {
-            notice.dispatch(kinds);
+            notice.dispatch(marks);
             if (notice instanceof Notice.RoleChanged change) {
                 elections.onRoleChanged(server, change, byNumber);
             } else if (notice instanceof Notice.Appended appended) {
-                server.proposed = appended.firstIndex() + appended.count() - 1;
+                server.lastProposedIndex = appended.firstIndex() + appended.count() - 1;
             } else if (notice instanceof Notice.ReadReady) {
                 coverage.count(ready.role() == RaftRole.LEADER ? Counter.READS_BY_INDEX : Counter.READS_BY_FOLLOWERS);
             } else if (notice instanceof Notice.TransferDone) {
@@ -311,7 +311,7 @@ public final class CoverageWatch {
         }
         for (Message message : ready.messages()) {
             if (message instanceof PreVoteReply reply) {
-                onPreVoteAnswered(server, reply);
+                onPreVoteReply(server, reply);
             }
         }
         server.recordWrites(ready);
@@ -330,22 +330,23 @@ public final class CoverageWatch {
     }
 
     private void onCommitted(WatchedServer server, Ready ready) {
-        long known = committedLog.last();
-        for (long index = known + 1; index <= ready.commitIndex(); index++) {
+        long previousCommit = committedLog.last();
+        for (long index = previousCommit + 1; index <= ready.commitIndex(); index++) {
             long term = server.log.termAt(index);
             committedLog.append((int) index, 1, term);
             if (ready.role() == RaftRole.LEADER && term < ready.term()) {
                 coverage.count(Counter.COMMITTED_INDIRECTLY);
             }
         }
-        if (ready.commitIndex() > known && memberships.onCommitted(server, known, ready.commitIndex())) {
-            adopt();
+        if (ready.commitIndex() > previousCommit
+                && memberships.onCommitted(server, previousCommit, ready.commitIndex())) {
+            updateVoters();
         }
         server.commitIndex = ready.commitIndex();
     }
 
     /** Replies are sent in the order of the requests. */
-    private void onPreVoteAnswered(WatchedServer server, PreVoteReply reply) {
+    private void onPreVoteReply(WatchedServer server, PreVoteReply reply) {
         Counter refused = server.preVotes.poll();
         if (refused != null && !reply.granted() && refused != Counter.MESSAGES_A_TERM_LATE) {
             coverage.count(refused);
@@ -360,7 +361,7 @@ public final class CoverageWatch {
             if (state.currentTerm() == reply.term()
                     && state.votedFor().isPresent()
                     && !state.votedFor().get().equals(reply.to())) {
-                elections.contested(reply.term());
+                elections.onContested(reply.term());
             }
         } else if (message instanceof InstallSnapshot chunk) {
             snapshots.onSent(chunk, server(chunk.to()));

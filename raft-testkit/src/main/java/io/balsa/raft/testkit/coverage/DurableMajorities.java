@@ -21,7 +21,7 @@ final class DurableMajorities {
     }
 
     /** From now on these are the voters. */
-    void voters(List<WatchedServer> next) {
+    void setVoters(List<WatchedServer> next) {
         voters = next;
     }
 
@@ -32,23 +32,23 @@ final class DurableMajorities {
 
     /** A run of entries has become durable on a server. */
     void onDurable(WatchedServer server, EntryRun run) {
-        change(server, (int) run.firstIndex(), run.count(), run.term());
+        recordDurable(server, (int) run.firstIndex(), run.count(), run.term());
     }
 
     /** A server recovered these entries after its snapshot. */
-    void onFound(WatchedServer server, LogPosition base, List<EntryRun> found) {
+    void onRecovered(WatchedServer server, LogPosition base, List<EntryRun> recovered) {
         if (server.durable.last() < base.index() || server.durable.termAt(base.index()) != base.term()) {
             server.durable.append((int) base.index() + 1, 0, 0);
             server.durable.beginAfter(base.index());
         }
         int last = (int) base.index();
-        for (EntryRun run : found) {
+        for (EntryRun run : recovered) {
             int first = (int) run.firstIndex();
             while (first <= run.lastIndex() && server.durable.termAt(first) == run.term()) {
                 first++;
             }
             if (first <= run.lastIndex()) {
-                change(server, first, (int) run.lastIndex() - first + 1, run.term());
+                recordDurable(server, first, (int) run.lastIndex() - first + 1, run.term());
             }
             last = (int) run.lastIndex();
         }
@@ -57,9 +57,9 @@ final class DurableMajorities {
         }
     }
 
-    private void change(WatchedServer server, int first, int count, long term) {
+    private void recordDurable(WatchedServer server, int first, int count, long term) {
         if (voters.contains(server)) {
-            forget(server.durable, first);
+            countOverwritten(server.durable, first);
         }
         server.durable.append(first, count, term);
         while (first + count > majorityTerms.length) {
@@ -73,7 +73,7 @@ final class DurableMajorities {
     }
 
     /** The entries from this index on are overwritten. */
-    private void forget(TermLog durable, int first) {
+    private void countOverwritten(TermLog durable, int first) {
         boolean overwritten = false;
         for (int index = first; index <= durable.last(); index++) {
             if (index < majorityTerms.length && majorityTerms[index] == durable.termAt(index)) {

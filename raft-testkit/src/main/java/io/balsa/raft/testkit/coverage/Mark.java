@@ -263,19 +263,19 @@ public enum Mark {
     /** See {@link io.balsa.raft.cluster.RaftRole#LEARNER}. */
     ROLE_LEARNER;
 
-    private final Reachability waitsFor;
+    private final Reachability reachability;
 
     Mark() {
         this(Reachability.REACHABLE);
     }
 
-    Mark(Reachability waitsFor) {
-        this.waitsFor = waitsFor;
+    Mark(Reachability reachability) {
+        this.reachability = reachability;
     }
 
     /** Why the simulation cannot reach this mark; {@link Reachability#REACHABLE} if it can. */
-    public Reachability waitsFor() {
-        return waitsFor;
+    public Reachability reachability() {
+        return reachability;
     }
 
     /** The label in reports. */

@@ -19,13 +19,13 @@ final class MembershipCounts {
 
     private final Coverage coverage;
     private final MembershipRows committed;
-    private final Set<NodeId> everMembers = new HashSet<>(); // never iterated
+    private final Set<NodeId> pastAndPresentMembers = new HashSet<>(); // never iterated
     private long jointTerm; // the entry term of the last committed joint membership
 
     MembershipCounts(Coverage coverage, Membership initialMembership) {
         this.coverage = coverage;
         committed = new MembershipRows(initialMembership);
-        everMembers.addAll(initialMembership.members().keySet());
+        pastAndPresentMembers.addAll(initialMembership.members().keySet());
     }
 
     /** The latest membership committed on any server. */
@@ -56,7 +56,7 @@ final class MembershipCounts {
                 coverage.count(Counter.LEADERS_REMOVED);
             }
             committed.add(row);
-            everMembers.addAll(row.membership().members().keySet());
+            pastAndPresentMembers.addAll(row.membership().members().keySet());
         }
         return committed.latest().index() > after;
     }
@@ -86,8 +86,8 @@ final class MembershipCounts {
     }
 
     void onReady(WatchedServer server, Ready ready) {
-        boolean isOut = everMembers.contains(server.id) && !latest().contains(server.id);
-        if (isOut && (requestsVotes(ready.messages()) || requestsVotes(ready.messagesAfterSync()))) {
+        boolean isRemoved = pastAndPresentMembers.contains(server.id) && !latest().contains(server.id);
+        if (isRemoved && (requestsVotes(ready.messages()) || requestsVotes(ready.messagesAfterSync()))) {
             coverage.count(Counter.REMOVED_SHOUTED);
         }
     }

@@ -20,12 +20,12 @@ final class SnapshotCounts {
      * The last transfer on a link: its snapshot, the leader's term, the follower's incarnation, and whether it is
      * complete.
      */
-    private record Sent(LogPosition snapshot, long term, int incarnation, boolean all) {}
+    private record Transfer(LogPosition snapshot, long term, int incarnation, boolean isComplete) {}
 
     private final Coverage coverage;
     private final TermLog committedLog;
     private final long trailingEntries;
-    private final Map<Link, Sent> sent = new HashMap<>(); // never iterated
+    private final Map<Link, Transfer> transfers = new HashMap<>(); // never iterated
 
     SnapshotCounts(Coverage coverage, TermLog committedLog, long trailingEntries) {
         this.coverage = coverage;
@@ -41,17 +41,17 @@ final class SnapshotCounts {
         if (chunk.data().size() == 0 && size > 0) {
             return;
         }
-        boolean all = chunk.offset() + chunk.data().size() == size;
-        Sent next = new Sent(chunk.snapshot().last(), chunk.term(), follower.incarnations, all);
-        Sent before = sent.put(new Link(chunk.from(), chunk.to()), next);
-        boolean goesOn = before != null
+        boolean isComplete = chunk.offset() + chunk.data().size() == size;
+        Transfer next = new Transfer(chunk.snapshot().last(), chunk.term(), follower.incarnations, isComplete);
+        Transfer before = transfers.put(new Link(chunk.from(), chunk.to()), next);
+        boolean isSameTransfer = before != null
                 && before.snapshot.equals(next.snapshot)
                 && before.term == next.term
                 && before.incarnation == next.incarnation;
-        if (!goesOn && chunk.offset() > 0) {
+        if (!isSameTransfer && chunk.offset() > 0) {
             coverage.count(Counter.SNAPSHOTS_RESUMED);
         }
-        if (all && !(goesOn && before.all)) {
+        if (isComplete && !(isSameTransfer && before.isComplete)) {
             coverage.count(Counter.SNAPSHOTS_SENT);
         }
     }
@@ -74,10 +74,10 @@ final class SnapshotCounts {
     void onStep(WatchedServer server, RaftCore core, Input input) {
         if (input instanceof Input.SnapshotTaken) {
             coverage.count(Counter.SNAPSHOTS_TAKEN);
-            server.snapshotStage = server.snapshotStage.notified();
+            server.snapshotStage = server.snapshotStage.afterNotification();
         } else if (input instanceof Input.SnapshotReceived received) {
             onReceived(core, received.snapshot());
-            server.snapshotStage = server.snapshotStage.notified();
+            server.snapshotStage = server.snapshotStage.afterNotification();
         }
     }
 
@@ -103,15 +103,15 @@ final class SnapshotCounts {
             coverage.count(Counter.SNAPSHOTS_INSTALLED);
             server.install(ready.snapshots().install().get());
         }
-        boolean cuts =
+        boolean truncates =
                 ready.snapshots().install().isPresent() || ready.snapshots().compactTo() > 0;
-        server.snapshotStage = server.snapshotStage.ready(cuts);
+        server.snapshotStage = server.snapshotStage.afterReady(truncates);
     }
 
     /** A snapshot has become durable; any truncation of the log is still to come. */
     void onPublished(WatchedServer server, SnapshotInfo snapshot) {
-        boolean willCut = snapshot.index() - trailingEntries > server.log.base();
-        server.snapshotStage = willCut ? SnapshotStage.PUBLISHED : SnapshotStage.NONE;
+        boolean willTruncate = snapshot.index() - trailingEntries > server.log.base();
+        server.snapshotStage = willTruncate ? SnapshotStage.PUBLISHED : SnapshotStage.NONE;
     }
 
     void onLogCut(WatchedServer server) {

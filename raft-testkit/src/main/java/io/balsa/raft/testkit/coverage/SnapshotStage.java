@@ -9,18 +9,18 @@ enum SnapshotStage {
     /** The core has been notified. */
     NOTIFIED,
     /** The core has requested the truncation. */
-    DEMANDED;
+    REQUESTED;
 
     /** The stage after the core is notified. */
-    SnapshotStage notified() {
+    SnapshotStage afterNotification() {
         return this == PUBLISHED ? NOTIFIED : this;
     }
 
     /** The stage after a Ready, which may request the truncation. */
-    SnapshotStage ready(boolean cuts) {
+    SnapshotStage afterReady(boolean truncates) {
         if (this != NOTIFIED) {
             return this;
         }
-        return cuts ? DEMANDED : NONE;
+        return truncates ? REQUESTED : NONE;
     }
 }

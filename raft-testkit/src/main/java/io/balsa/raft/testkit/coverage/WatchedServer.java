@@ -32,9 +32,9 @@ final class WatchedServer {
     int incarnations;
     RaftRole role = RaftRole.FOLLOWER;
     long term;
-    long candidacy; // the term of its candidacy; 0 if it is not a candidate
+    long candidacyTerm; // the term of its candidacy; 0 if it is not a candidate
     HardState state = HardState.INITIAL;
-    long proposed; // the index of the last command that it appended in its current leadership
+    long lastProposedIndex; // the index of the last command that it appended in its current leadership
     long commitIndex;
     long nowNanos;
     long storeId;
@@ -56,19 +56,19 @@ final class WatchedServer {
     }
 
     /** Initializes the state from what the server recovered. */
-    void begin(StoredState found, List<EntryRun> runs) {
-        if (storeId != found.identity().storeId()) {
-            storeId = found.identity().storeId();
+    void onStarted(StoredState stored, List<EntryRun> runs) {
+        if (storeId != stored.identity().storeId()) {
+            storeId = stored.identity().storeId();
             durable.clear();
             written.clear();
         }
-        state = found.hardState();
+        state = stored.hardState();
         term = state.currentTerm();
         log.clear();
-        log.beginAfter(found.base().index());
-        memberships.beginWith(found.snapshot()
+        log.beginAfter(stored.base().index());
+        memberships.resetTo(stored.snapshot()
                 .map(MembershipRows.Row::of)
-                .orElseGet(() -> new MembershipRows.Row(0, found.initialMembership())));
+                .orElseGet(() -> new MembershipRows.Row(0, stored.initialMembership())));
         runs.forEach(this::append);
     }
 
@@ -82,7 +82,7 @@ final class WatchedServer {
     void install(SnapshotInfo snapshot) {
         if (log.termAt(snapshot.index()) != snapshot.last().term()) {
             log.append((int) snapshot.index() + 1, 0, 0);
-            memberships.beginWith(MembershipRows.Row.of(snapshot));
+            memberships.resetTo(MembershipRows.Row.of(snapshot));
         }
         log.beginAfter(snapshot.index());
     }
@@ -93,7 +93,7 @@ final class WatchedServer {
     }
 
     boolean hasProposalsInFlight() {
-        return proposed > commitIndex;
+        return lastProposedIndex > commitIndex;
     }
 
     void recordWrites(Ready ready) {
@@ -128,13 +128,13 @@ final class WatchedServer {
     }
 
     /** The process is gone. */
-    void end() {
+    void onStopped() {
         unsynced.clear();
         preVotes.clear();
         statesWritten = 0;
         role = RaftRole.FOLLOWER;
-        candidacy = 0;
-        proposed = 0;
+        candidacyTerm = 0;
+        lastProposedIndex = 0;
         commitIndex = 0;
     }
 }

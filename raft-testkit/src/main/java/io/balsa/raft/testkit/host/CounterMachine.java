@@ -4,7 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.workload.Framed;
+import io.balsa.raft.testkit.workload.IndexedSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The state machine of a simulated group: it counts commands. A snapshot is {@link Framed}, and holds the count, the application
+ * The state machine of a simulated group: it counts commands. A snapshot is {@link IndexedSnapshot}, and holds the count, the application
  * level and the group's padding.
  */
 final class CounterMachine implements StateMachine {

@@ -6,7 +6,7 @@ import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.world.FailureCauses;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
@@ -36,7 +36,7 @@ final class HostCluster {
     final ClientLinks clientLinks;
     final HostClients clients;
     final Coverage coverage = new Coverage();
-    final Answers answers = new Answers();
+    final OutcomeCounts answers = new OutcomeCounts();
     final List<SimulatedHost> hosts = new ArrayList<>();
     final List<SimulatedGroup> groups = new ArrayList<>();
     private @Nullable Violation violation;

@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.host;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
-import io.balsa.raft.testkit.workload.Framed;
+import io.balsa.raft.testkit.workload.IndexedSnapshot;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +75,7 @@ final class ReplicaDatabase {
         Map<Long, byte[]> records = database.records();
         if (!records.isEmpty()) {
             try {
-                group.application.checkDatabase(host.member.id(), records, Framed.index(database.data()));
+                group.application.checkDatabase(host.member.id(), records, IndexedSnapshot.readIndex(database.data()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

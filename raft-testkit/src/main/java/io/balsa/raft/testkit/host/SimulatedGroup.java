@@ -11,7 +11,7 @@ import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -180,16 +180,16 @@ final class SimulatedGroup {
         CounterHistory.Start start = history.now();
         var unused = result.whenComplete((applied, failure) -> check(() -> {
             if (failure == null) {
-                cluster.answers.count(Answers.Kind.ACKNOWLEDGED);
+                cluster.answers.count(OutcomeCounts.Kind.ACKNOWLEDGED);
                 history.onAcknowledged(
                         command, ByteBuffer.wrap(applied.result()).getLong(), start);
             } else if (failure instanceof ResultDroppedException) {
                 history.onResultDropped(command);
             } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
-                cluster.answers.count(Answers.Kind.REFUSED);
+                cluster.answers.count(OutcomeCounts.Kind.REFUSED);
                 history.onRefused(command);
             } else {
-                onFailed(Answers.Kind.UNKNOWN, failure);
+                onFailed(OutcomeCounts.Kind.UNKNOWN, failure);
             }
         }));
     }
@@ -199,10 +199,10 @@ final class SimulatedGroup {
         CounterHistory.Start start = history.now();
         var unused = result.whenComplete((answer, failure) -> check(() -> {
             if (failure == null) {
-                cluster.answers.count(Answers.Kind.READ);
+                cluster.answers.count(OutcomeCounts.Kind.READ);
                 history.onRead(count.applyAsLong(answer), start);
             } else {
-                onFailed(Answers.Kind.READ_REFUSED, failure);
+                onFailed(OutcomeCounts.Kind.READ_REFUSED, failure);
             }
         }));
     }
@@ -212,7 +212,7 @@ final class SimulatedGroup {
         check(() -> history.onApplied(command, count));
     }
 
-    private void onFailed(Answers.Kind kind, Throwable failure) {
+    private void onFailed(OutcomeCounts.Kind kind, Throwable failure) {
         cluster.answers.count(kind);
         if (!(failure instanceof RaftException || failure instanceof CancellationException)) {
             cluster.fail(this, failure);

@@ -29,14 +29,15 @@ final class CatchUpRules {
     }
 
     void onStep(Input input) {
-        if (input instanceof Input.Received arrived
-                && leader.leads(arrived.message().term())) {
-            if (arrived.message() instanceof AppendEntriesAccepted accepted) {
+        if (input instanceof Input.Received received
+                && leader.leads(received.message().term())) {
+            if (received.message() instanceof AppendEntriesAccepted accepted) {
                 acknowledged.merge(accepted.from(), accepted.matchIndex(), Math::max);
-            } else if (arrived.message() instanceof AppendEntriesRejected rejected && rejected.lost()) {
+            } else if (received.message() instanceof AppendEntriesRejected rejected && rejected.lost()) {
                 acknowledged.computeIfPresent(
                         rejected.from(),
-                        (id, had) -> Math.min(had, rejected.hint().index()));
+                        (id, acknowledgedIndex) ->
+                                Math.min(acknowledgedIndex, rejected.hint().index()));
             }
         }
     }
@@ -65,11 +66,12 @@ final class CatchUpRules {
                 continue;
             }
             ServerView voter = views.apply(id);
-            long needed = endBeforeTerm(index);
+            long requiredIndex = lastIndexBeforeTerm(index);
             boolean hasAnotherStore = after.storeOf(id) != voter.store().id; // the leader does not know this yet
-            boolean hasUnreportedLoss = voter.store().isUnderRepair() && acknowledged.getOrDefault(id, 0L) >= needed;
+            boolean hasUnreportedLoss =
+                    voter.store().isUnderRepair() && acknowledged.getOrDefault(id, 0L) >= requiredIndex;
             boolean isExcused = hasAnotherStore || hasUnreportedLoss;
-            if (!before.contains(id) || (!isExcused && voter.store().last() < needed)) {
+            if (!before.contains(id) || (!isExcused && voter.store().last() < requiredIndex)) {
                 throw new Violation(
                         "L6",
                         leader.id + " gives " + id + " a vote at " + index + ", although it has entries up to "
@@ -79,7 +81,7 @@ final class CatchUpRules {
     }
 
     /** The end of the leader's log at its election, as far as the log still shows it. */
-    private long endBeforeTerm(long index) {
+    private long lastIndexBeforeTerm(long index) {
         long term = leader.log.termAt(index);
         long last = index;
         while (last > leader.log.base() && leader.log.termAt(last) == term) {

@@ -7,37 +7,38 @@ import io.balsa.raft.core.Ready;
 final class CommitRules {
 
     /** The membership in effect at a server before a Ready, and its log index. */
-    record Before(Electorate electorate, long index) {}
+    record PreviousMembership(Electorate electorate, long index) {}
 
     private final CommittedLog committedLog;
-    private final TermLeaders elected;
-    private final FullCheck all;
+    private final TermLeaders termLeaders;
+    private final FullCheck fullCheck;
 
-    CommitRules(CommittedLog committedLog, TermLeaders elected, FullCheck all) {
+    CommitRules(CommittedLog committedLog, TermLeaders termLeaders, FullCheck fullCheck) {
         this.committedLog = committedLog;
-        this.elected = elected;
-        this.all = all;
+        this.termLeaders = termLeaders;
+        this.fullCheck = fullCheck;
     }
 
-    void onCommit(ServerView view, Ready ready, boolean stillLeads, Before before) {
+    void onCommit(ServerView view, Ready ready, boolean staysLeader, PreviousMembership before) {
         long last = ready.commitIndex();
         long committed = Math.min(last, committedLog.size());
         if (!view.log.hasCommitted(committed)) {
             throw new Violation("S6", view.id + " considers different entries committed up to " + committed);
         }
         long term = view.log.termAt(last);
-        boolean byCounting =
-                last > committedLog.size() || (stillLeads && last > view.store().covered());
-        boolean ofOwnTerm = last > committedLog.size() ? elected.hasLed(view, term) : term == ready.term();
-        boolean ofAnotherTerm = ready.role() == RaftRole.LEADER && last > committedLog.size() && term != ready.term();
-        if (byCounting && (!ofOwnTerm || ofAnotherTerm)) {
+        boolean isDecidedHere = last > committedLog.size()
+                || (staysLeader && last > view.store().snapshotIndex());
+        boolean isOfOwnTerm = last > committedLog.size() ? termLeaders.hasLed(view, term) : term == ready.term();
+        boolean isLeaderOfAnotherTerm =
+                ready.role() == RaftRole.LEADER && last > committedLog.size() && term != ready.term();
+        if (isDecidedHere && (!isOfOwnTerm || isLeaderOfAnotherTerm)) {
             throw new Violation("S8", view.id + " committed by counting " + last + ", which is of term " + term);
         }
         view.commitIndex = last;
         if (last > committedLog.size()) {
-            Electorate by = requireQuorum(view, last, before);
+            Electorate committedBy = requireQuorum(view, last, before);
             committedLog.extend(view.log, last, term);
-            all.onCommitted(by, term);
+            fullCheck.onCommitted(committedBy, term);
         }
     }
 
@@ -46,23 +47,23 @@ final class CommitRules {
      * commit may have come before or after it, but the previous membership must first have been committed by its own
      * quorum (M2).
      */
-    private Electorate requireQuorum(ServerView leader, long last, Before before) {
-        Electorate now = leader.electorate();
-        if (before.electorate != now && before.electorate.isDurable(last, leader.log.hashAt(last))) {
+    private Electorate requireQuorum(ServerView leader, long last, PreviousMembership before) {
+        Electorate current = leader.electorate();
+        if (before.electorate != current && before.electorate.isDurable(last, leader.log.hashAt(last))) {
             return before.electorate;
         }
-        require(leader, now, last);
-        if (before.electorate != now && before.index > committedLog.size()) {
-            require(leader, before.electorate, before.index);
+        requireDurable(leader, current, last);
+        if (before.electorate != current && before.index > committedLog.size()) {
+            requireDurable(leader, before.electorate, before.index);
         }
-        return now;
+        return current;
     }
 
-    private static void require(ServerView leader, Electorate electorate, long index) {
+    private static void requireDurable(ServerView leader, Electorate electorate, long index) {
         long hash = leader.log.hashAt(index);
         if (!electorate.isDurable(index, hash)) {
             throw new Violation(
-                    electorate.brokenByCommitOf(leader, index, hash),
+                    electorate.violatedByCommitOf(leader, index, hash),
                     "entry " + index + " is committed on " + leader.id + " but not durable on a quorum of "
                             + electorate.membership());
         }

@@ -27,7 +27,7 @@ final class CommittedLog {
     }
 
     /** Takes over another log up to this index, as a restore from a backup does. The next entry is a forced membership. */
-    void beginWith(CommittedLog other, long last) {
+    void copyPrefixOf(CommittedLog other, long last) {
         terms = other.terms.clone();
         hashes = other.hashes.clone();
         commitTerms = other.terms.clone(); // the new history reuses the later terms in which they were committed
@@ -101,12 +101,12 @@ final class CommittedLog {
     /** The log's entries up to {@code last} are committed now, by the leader of this term. */
     void extend(LogMirror log, long last, long commitTerm) {
         while (last > terms.length) {
-            int larger = 2 * terms.length;
-            terms = Arrays.copyOf(terms, larger);
-            hashes = Arrays.copyOf(hashes, larger);
-            commitTerms = Arrays.copyOf(commitTerms, larger);
-            results = Arrays.copyOf(results, larger);
-            lastCommands = Arrays.copyOf(lastCommands, larger);
+            int capacity = 2 * terms.length;
+            terms = Arrays.copyOf(terms, capacity);
+            hashes = Arrays.copyOf(hashes, capacity);
+            commitTerms = Arrays.copyOf(commitTerms, capacity);
+            results = Arrays.copyOf(results, capacity);
+            lastCommands = Arrays.copyOf(lastCommands, capacity);
         }
         memberships.extend(log.memberships(), size, last);
         if (size > 0 && commitTerm > commitTerms[size - 1]) {
@@ -150,7 +150,7 @@ final class CommittedLog {
      * The index up to which any log with an entry of this term must match. It covers the entries that the term's leader
      * inherited and that an earlier leader, or this leader itself, committed (S10).
      */
-    long heldByAllOf(long term) {
+    long prefixRequiredByTerm(long term) {
         if (size == 0 || term > commitTerms[size - 1]) {
             return size;
         }
@@ -171,12 +171,12 @@ final class CommittedLog {
     }
 
     /** Whether this result matches those seen for the command at this index. The first result is recorded. */
-    boolean agreeOnResult(long index, long hash) {
+    boolean recordOrMatchResult(long index, long hash) {
         int at = (int) index - 1;
-        long notZero = hash == 0 ? 1 : hash;
+        long nonZeroHash = hash == 0 ? 1 : hash;
         if (results[at] == 0) {
-            results[at] = notZero;
+            results[at] = nonZeroHash;
         }
-        return results[at] == notZero;
+        return results[at] == nonZeroHash;
     }
 }

@@ -9,8 +9,8 @@ public final class Divergence extends Violation {
     private final String command;
 
     /** Reports a disagreement about the command at this index. */
-    public Divergence(long index, String command, String how) {
-        super("S5", "state machines diverge at index " + index + ", command " + command + ": " + how);
+    public Divergence(long index, String command, String difference) {
+        super("S5", "state machines diverge at index " + index + ", command " + command + ": " + difference);
         this.index = index;
         this.command = command;
     }

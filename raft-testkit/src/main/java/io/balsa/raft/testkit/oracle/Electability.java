@@ -18,17 +18,22 @@ final class Electability {
 
     private Electability() {}
 
-    static boolean isPossible(Collection<NodeId> some, Function<NodeId, ServerView> views) {
-        return some.stream().anyMatch(id -> canWin(views.apply(id), some, views));
+    static boolean isPossible(Collection<NodeId> servers, Function<NodeId, ServerView> views) {
+        return servers.stream().anyMatch(id -> canWin(views.apply(id), servers, views));
     }
 
-    private static boolean canWin(ServerView one, Collection<NodeId> some, Function<NodeId, ServerView> views) {
-        Membership membership =
-                one.store().log.memberships().asOf(one.store().last()).membership();
+    private static boolean canWin(
+            ServerView candidate, Collection<NodeId> servers, Function<NodeId, ServerView> views) {
+        Membership membership = candidate
+                .store()
+                .log
+                .memberships()
+                .asOf(candidate.store().last())
+                .membership();
         Predicate<NodeId> votes =
-                id -> some.contains(id) && wouldVote(views.apply(id).store(), one.store());
-        return membership.isVoter(one.id)
-                && !one.store().isUnderRepair()
+                id -> servers.contains(id) && wouldVote(views.apply(id).store(), candidate.store());
+        return membership.isVoter(candidate.id)
+                && !candidate.store().isUnderRepair()
                 && isMajority(membership.voters(), votes)
                 && (!membership.isJoint() || isMajority(membership.outgoingVoters(), votes));
     }

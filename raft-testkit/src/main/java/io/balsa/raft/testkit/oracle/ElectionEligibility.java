@@ -19,53 +19,54 @@ import java.util.Deque;
 final class ElectionEligibility {
 
     /** A Ready that has something to write. */
-    private record Given(long number, long nanos) {}
+    private record PendingWrite(long number, long nanos) {}
 
     private final ServerView view;
     private final NodeId self;
-    private final Limits limits;
-    private final Deque<Given> unfinished = new ArrayDeque<>();
+    private final TimeLimits limits;
+    private final Deque<PendingWrite> pendingWrites = new ArrayDeque<>();
     private long nowNanos;
-    private long heardNanos; // upper bound on the last leader contact, or else on the start time
-    private long surelyHeardNanos; // lower bound on the same time
+    private long latestContactNanos; // upper bound on the last leader contact, or else on the start time
+    private long earliestContactNanos; // lower bound on the same time
     private boolean isRemoved;
-    private boolean isWhole; // it has all its durable entries, or a leader confirmed that the lost ones are not needed
-    private boolean isFull;
-    private long handedOverNanos; // when a leadership transfer was last in progress
-    private boolean handsOver;
+    private boolean
+            isLogComplete; // it has all its durable entries, or a leader confirmed that the lost ones are not needed
+    private boolean isDiskFull;
+    private long lastTransferNanos; // when a leadership transfer was last in progress
+    private boolean hasRequestedTransfer;
 
-    ElectionEligibility(ServerView view, Limits limits) {
+    ElectionEligibility(ServerView view, TimeLimits limits) {
         this.view = view;
         self = view.id;
         this.limits = limits;
     }
 
     /** Records a start that happened between {@code earliestNanos} and {@code nanos}. */
-    void begin(long nanos, long earliestNanos) {
+    void onStart(long nanos, long earliestNanos) {
         nowNanos = nanos;
-        heardNanos = nanos;
-        surelyHeardNanos = earliestNanos;
+        latestContactNanos = nanos;
+        earliestContactNanos = earliestNanos;
     }
 
-    void heardLeader() {
-        heardNanos = nowNanos;
-        surelyHeardNanos = nowNanos;
+    void onLeaderContact() {
+        latestContactNanos = nowNanos;
+        earliestContactNanos = nowNanos;
         isRemoved = false;
     }
 
     void onStep(RaftCore core, Input input) {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
-            handedOverNanos = view.transfers.isUnderWay() ? nowNanos : handedOverNanos;
+            lastTransferNanos = view.transfers.isInProgress() ? nowNanos : lastTransferNanos;
         } else if (input instanceof Input.Persisted persisted) {
-            while (!unfinished.isEmpty() && unfinished.peek().number <= persisted.number()) {
-                unfinished.remove();
+            while (!pendingWrites.isEmpty() && pendingWrites.peek().number <= persisted.number()) {
+                pendingWrites.remove();
             }
         } else if (input instanceof Input.DiskSpaceChanged disk) {
-            isFull = !disk.hasSpace();
+            isDiskFull = !disk.hasSpace();
         } else if (input instanceof Input.TransferRequested) {
-            handsOver = true;
-            handedOverNanos = nowNanos;
+            hasRequestedTransfer = true;
+            lastTransferNanos = nowNanos;
         } else if (input instanceof Input.Received received && received.message() instanceof PreVoteReply reply) {
             onRemovalNotice(core, reply.removedAt());
         } else if (input instanceof Input.Received received && received.message() instanceof RequestVoteReply reply) {
@@ -80,27 +81,27 @@ final class ElectionEligibility {
 
     void onReady(Ready ready) {
         if (ready.mustSync()) {
-            unfinished.add(new Given(ready.number(), nowNanos));
+            pendingWrites.add(new PendingWrite(ready.number(), nowNanos));
         }
     }
 
     boolean hasSlowDisk() {
-        return !unfinished.isEmpty() && nowNanos - unfinished.peek().nanos >= limits.sync();
+        return !pendingWrites.isEmpty() && nowNanos - pendingWrites.peek().nanos >= limits.maxSyncNanos();
     }
 
     /** Whether it lost durable entries to corruption and has not been repaired in this incarnation. */
     boolean isUnderRepair(RaftCore core) {
         LogPosition last = new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
-        isWhole |= last.isAtLeastAsUpToDateAs(view.promised);
+        isLogComplete |= last.isAtLeastAsUpToDateAs(view.promisedEnd);
         // Only the core knows when a repair of unknown extent ends. StoreView.finishRepair checks its decision.
-        isWhole |= view.promised.index() == Long.MAX_VALUE && !core.isUnderRepair();
-        return !isWhole;
+        isLogComplete |= view.promisedEnd.index() == Long.MAX_VALUE && !core.isUnderRepair();
+        return !isLogComplete;
     }
 
     private boolean hasLostStore(RaftCore core) {
-        long known = core.membership().storeOf(self);
+        long recordedStore = core.membership().storeOf(self);
         long store = view.store().id;
-        return known != 0 && store != 0 && known != store;
+        return recordedStore != 0 && store != 0 && recordedStore != store;
     }
 
     static boolean isOnlyVoter(RaftCore core) {
@@ -109,32 +110,36 @@ final class ElectionEligibility {
     }
 
     /** Whether a leader's lease certainly still rests on this server's replies. */
-    boolean isBound(RaftCore core) {
-        return isBoundSince(surelyHeardNanos) && !isOnlyVoter(core);
+    boolean isBoundByLease(RaftCore core) {
+        return isBoundSince(earliestContactNanos) && !isOnlyVoter(core);
     }
 
     /** Even a sole voter may still be bound to the leader of an earlier, larger membership. */
     private boolean isBoundSince(long nanos) {
-        return limits.lease() > 0 && nowNanos - nanos < limits.timeout();
+        return limits.leaseNanos() > 0 && nowNanos - nanos < limits.timeoutNanos();
     }
 
     /** Whether it may accept a leadership transfer. */
-    boolean mayTakeOver(RaftCore core) {
-        return isIntact(core) && !isFull;
+    boolean mayAcceptTransfer(RaftCore core) {
+        return isHealthyVoter(core) && !isDiskFull;
     }
 
-    private boolean isIntact(RaftCore core) {
+    private boolean isHealthyVoter(RaftCore core) {
         return core.membership().isVoter(self) && !hasLostStore(core) && !isUnderRepair(core) && !hasSlowDisk();
     }
 
     /** Whether it must campaign when its timer expires. */
     boolean mustCampaign(RaftCore core) {
-        return isIntact(core) && (!isFull || isOnlyVoter(core)) && !isRemoved && !isBoundSince(heardNanos);
+        return isHealthyVoter(core)
+                && (!isDiskFull || isOnlyVoter(core))
+                && !isRemoved
+                && !isBoundSince(latestContactNanos);
     }
 
     /** Whether the core has a deadline at this time other than its election timer. */
     boolean hasDeadlineAt(long nanos) {
-        boolean waitsForSuccessor = handsOver && nowNanos - handedOverNanos < 4 * limits.timeout();
-        return waitsForSuccessor || (!unfinished.isEmpty() && nanos == unfinished.peek().nanos + limits.sync());
+        boolean waitsForSuccessor = hasRequestedTransfer && nowNanos - lastTransferNanos < 4 * limits.timeoutNanos();
+        return waitsForSuccessor
+                || (!pendingWrites.isEmpty() && nanos == pendingWrites.peek().nanos + limits.maxSyncNanos());
     }
 }

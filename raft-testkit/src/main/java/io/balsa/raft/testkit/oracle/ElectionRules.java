@@ -32,33 +32,34 @@ import org.jspecify.annotations.Nullable;
 final class ElectionRules {
 
     /** A pre-vote that may be granted. */
-    private record Grantable(NodeId asker, long term) {}
+    private record Grantable(NodeId candidate, long term) {}
 
-    private static final int REMEMBERED = 64;
-    private static final int MOST_WAITS = 3; // extra election timeouts, one for each voter with a higher priority
+    private static final int MAX_GRANTABLE = 64;
+    private static final int MAX_EXTRA_TIMEOUTS =
+            3; // extra election timeouts, one for each voter with a higher priority
 
     private final ServerView view;
     private final NodeId self;
-    private final Limits limits;
+    private final TimeLimits limits;
     private final ElectionEligibility eligibility;
     private final List<Grantable> grantable = new ArrayList<>();
-    private @Nullable Membership ranked; // for which prioritiesAbove was computed
+    private @Nullable Membership rankedMembership; // for which prioritiesAbove was computed
     private int prioritiesAbove;
     private boolean timeIsKnown;
     private long nowNanos;
-    private long heardNanos; // the last contact with a leader
+    private long leaderContactNanos; // the last contact with a leader
     private boolean leaderGone; // the leader was reported gone since that contact
     private long latestDeadlineNanos; // the latest time at which a follower's election timer may expire
-    private long longestWait; // before the last step
-    private @Nullable Message stepped; // the last message stepped, not yet checked
+    private long maxWaitNanos; // before the last step
+    private @Nullable Message uncheckedMessage; // the last message stepped, not yet checked
     private boolean timePassed; // whether the last input was TimePassed
     private RaftRole roleBefore = RaftRole.FOLLOWER;
     private long termBefore;
     private boolean mustKeepTerm;
-    private boolean mustRefuse;
-    private boolean mustBegin;
+    private boolean mustRefuseVote;
+    private boolean mustCampaign;
 
-    ElectionRules(ServerView view, Limits limits) {
+    ElectionRules(ServerView view, TimeLimits limits) {
         this.view = view;
         self = view.id;
         this.limits = limits;
@@ -68,11 +69,11 @@ final class ElectionRules {
     /** Called before each step, when the previous step is complete. */
     void onStep(RaftCore core, Input input) {
         checkLastStep(core);
-        longestWait = longestWait(core);
+        maxWaitNanos = maxWaitNanos(core);
         if (input instanceof Input.TimePassed time) {
             if (!timeIsKnown) {
                 latestDeadlineNanos = core.nextDeadlineNanos();
-                eligibility.begin(time.nowNanos(), Math.min(time.nowNanos(), latestDeadlineNanos - longestWait));
+                eligibility.onStart(time.nowNanos(), Math.min(time.nowNanos(), latestDeadlineNanos - maxWaitNanos));
             }
             timeIsKnown = true;
             nowNanos = time.nowNanos();
@@ -93,8 +94,8 @@ final class ElectionRules {
 
     /** After quiescence and under a backlog, a follower's timer runs from the last contact with its leader's host. */
     private void onHostContact(long silentNanos) {
-        long postponed = Math.max(0, nowNanos - silentNanos - heardNanos);
-        heardNanos += postponed;
+        long postponed = Math.max(0, nowNanos - silentNanos - leaderContactNanos);
+        leaderContactNanos += postponed;
         latestDeadlineNanos += postponed;
     }
 
@@ -105,73 +106,74 @@ final class ElectionRules {
 
     /** A follower's timer runs for at most twice the election timeout, plus one timeout for each higher priority. */
     @SuppressWarnings("ReferenceEquality") // an equal membership is only evaluated again
-    private long longestWait(RaftCore core) {
-        if (ranked != core.membership()) {
-            ranked = core.membership();
-            prioritiesAbove = ranked.prioritiesAbove(self, MOST_WAITS);
+    private long maxWaitNanos(RaftCore core) {
+        if (rankedMembership != core.membership()) {
+            rankedMembership = core.membership();
+            prioritiesAbove = rankedMembership.prioritiesAbove(self, MAX_EXTRA_TIMEOUTS);
         }
-        return limits.timeout() * (2 + prioritiesAbove);
+        return limits.timeoutNanos() * (2 + prioritiesAbove);
     }
 
     private void receive(RaftCore core, Message message) {
-        stepped = message;
-        boolean ofLeader =
+        uncheckedMessage = message;
+        boolean isFromLeader =
                 message instanceof AppendEntries || message instanceof Heartbeat || message instanceof InstallSnapshot;
-        if (ofLeader && message.term() >= core.currentTerm()) {
-            heardNanos = nowNanos;
+        if (isFromLeader && message.term() >= core.currentTerm()) {
+            leaderContactNanos = nowNanos;
             leaderGone = false;
-            latestDeadlineNanos = nowNanos + longestWait;
-            eligibility.heardLeader();
-        } else if (message instanceof PreVote question) {
-            if (hasAll(core, question.last())
+            latestDeadlineNanos = nowNanos + maxWaitNanos;
+            eligibility.onLeaderContact();
+        } else if (message instanceof PreVote preVote) {
+            if (isUpToDate(core, preVote.last())
                     && !eligibility.isUnderRepair(core)
-                    && !hearsLeader(core)
-                    && !eligibility.isBound(core)) {
-                grantable.add(new Grantable(question.from(), question.term()));
-                if (grantable.size() > REMEMBERED) {
+                    && !hasLiveLeader(core)
+                    && !eligibility.isBoundByLease(core)) {
+                grantable.add(new Grantable(preVote.from(), preVote.term()));
+                if (grantable.size() > MAX_GRANTABLE) {
                     grantable.remove(0);
                 }
             }
         } else if (message instanceof RequestVote request && !request.transfer()) {
-            boolean bound = eligibility.isBound(core);
+            boolean bound = eligibility.isBoundByLease(core);
             mustKeepTerm =
-                    request.term() > core.currentTerm() && (bound || (limits.checkQuorum() && hearsLeader(core)));
-            mustRefuse = bound && !core.votedFor().equals(Optional.of(request.from()));
+                    request.term() > core.currentTerm() && (bound || (limits.checkQuorum() && hasLiveLeader(core)));
+            mustRefuseVote = bound && !core.votedFor().equals(Optional.of(request.from()));
         } else if (message instanceof TimeoutNow) {
-            mustBegin = core.role() == RaftRole.FOLLOWER
+            mustCampaign = core.role() == RaftRole.FOLLOWER
                     && message.term() == core.currentTerm()
                     && core.leader().equals(Optional.of(message.from()))
-                    && eligibility.mayTakeOver(core);
+                    && eligibility.mayAcceptTransfer(core);
         }
     }
 
-    private static boolean hasAll(RaftCore core, LogPosition asker) {
-        return asker.isAtLeastAsUpToDateAs(new LogPosition(core.lastIndex(), core.termAt(core.lastIndex())));
+    private static boolean isUpToDate(RaftCore core, LogPosition candidateLast) {
+        return candidateLast.isAtLeastAsUpToDateAs(new LogPosition(core.lastIndex(), core.termAt(core.lastIndex())));
     }
 
-    private boolean hearsLeader(RaftCore core) {
+    private boolean hasLiveLeader(RaftCore core) {
         Optional<NodeId> leader = core.leader();
         return leader.isPresent()
-                && (leader.get().equals(self) || (!leaderGone && nowNanos - heardNanos < limits.timeout()));
+                && (leader.get().equals(self)
+                        || (!leaderGone && nowNanos - leaderContactNanos < limits.timeoutNanos()));
     }
 
     /** Checks the outcome of the last step. */
     void checkLastStep(RaftCore core) {
-        Message message = stepped;
-        stepped = null;
+        Message message = uncheckedMessage;
+        uncheckedMessage = null;
         checkTerm(core, message);
         checkTransfer(core, message);
         checkLeadership(core);
-        boolean followed = roleBefore == RaftRole.FOLLOWER;
+        boolean wasFollower = roleBefore == RaftRole.FOLLOWER;
         boolean granted = message instanceof RequestVote
                 && core.currentTerm() == message.term()
                 && core.votedFor().equals(Optional.of(message.from()));
-        if (granted && mustRefuse) {
+        if (granted && mustRefuseVote) {
             throw new Violation("R3", self + " is bound by its leader's lease and votes for " + message);
         }
-        mustRefuse = false;
-        long latest = nowNanos + Math.max(longestWait, longestWait(core));
-        if (!followed) {
+        mustRefuseVote = false;
+        long latest = nowNanos + Math.max(maxWaitNanos, maxWaitNanos(core));
+        if (!wasFollower) {
             latestDeadlineNanos = latest;
         } else if (granted && latest - latestDeadlineNanos > 0) {
             // A repeated request is refused if the log has grown since. The timer then keeps its
@@ -195,12 +197,12 @@ final class ElectionRules {
             throw new Violation("L4", self + " has a live leader but lets " + message + " move it to another term");
         }
         mustKeepTerm = false;
-        boolean isOld = message != null && message.term() < termBefore;
-        boolean ofAnyTerm = message instanceof PreVote || message instanceof PreVoteReply;
-        boolean givesUp = message instanceof RequestVoteReply reply // it has been removed, whatever the term
+        boolean isStale = message != null && message.term() < termBefore;
+        boolean isPreVoteMessage = message instanceof PreVote || message instanceof PreVoteReply;
+        boolean isRemovalNotice = message instanceof RequestVoteReply reply // it has been removed, whatever the term
                 && reply.removedAt() > 0
                 && roleBefore == RaftRole.CANDIDATE;
-        if (isOld && !ofAnyTerm && !givesUp && core.role() != roleBefore) {
+        if (isStale && !isPreVoteMessage && !isRemovalNotice && core.role() != roleBefore) {
             throw new Violation(
                     "S1", self + " in term " + termBefore + " is " + core.role() + " because of " + message);
         }
@@ -208,11 +210,11 @@ final class ElectionRules {
 
     /** The target of a transfer must campaign at once, without a pre-vote. */
     private void checkTransfer(RaftCore core, @Nullable Message message) {
-        boolean hasBegun = core.role() == RaftRole.CANDIDATE && core.currentTerm() == termBefore + 1;
-        if (mustBegin && !hasBegun) {
+        boolean isCampaigning = core.role() == RaftRole.CANDIDATE && core.currentTerm() == termBefore + 1;
+        if (mustCampaign && !isCampaigning) {
             throw new Violation("L2", self + " is asked to lead, " + message + ", and is " + core.role());
         }
-        mustBegin = false;
+        mustCampaign = false;
     }
 
     /**
@@ -223,8 +225,8 @@ final class ElectionRules {
         if (roleBefore != RaftRole.LEADER || core.currentTerm() != termBefore) {
             return;
         }
-        boolean isOut = !core.membership().isVoter(self) && core.membershipIndex() <= core.commitIndex();
-        if (core.role() != RaftRole.LEADER && !timePassed && !isOut) {
+        boolean hasLostVote = !core.membership().isVoter(self) && core.membershipIndex() <= core.commitIndex();
+        if (core.role() != RaftRole.LEADER && !timePassed && !hasLostVote) {
             throw new Violation("L5", self + " steps down in term " + termBefore + " without a reason");
         }
         if (core.role() == RaftRole.LEADER
@@ -241,8 +243,11 @@ final class ElectionRules {
             throw new Violation(
                     "L1", self + " resets its election timer without hearing a leader, because of " + message);
         }
-        boolean isTimer = !eligibility.hasDeadlineAt(deadline);
-        if (granted && core.currentTerm() > termBefore && isTimer && deadline - nowNanos < limits.timeout()) {
+        boolean isElectionTimer = !eligibility.hasDeadlineAt(deadline);
+        if (granted
+                && core.currentTerm() > termBefore
+                && isElectionTimer
+                && deadline - nowNanos < limits.timeoutNanos()) {
             throw new Violation("L1", self + " does not reset its election timer after granting a vote, " + message);
         }
     }

@@ -16,30 +16,30 @@ import java.util.function.Predicate;
 final class Electorate {
 
     /** A member and the store id that the membership records for it; 0 if none. */
-    record Seat(ServerView server, long store) {
+    record MemberStore(ServerView server, long store) {
 
         boolean holds(long index, long hash) {
-            StoreView known = server.storeKnownAs(store);
-            return known != null && known.countsFor(index, hash);
+            StoreView recorded = server.storeWithId(store);
+            return recorded != null && recorded.countsFor(index, hash);
         }
 
         boolean votedFor(NodeId candidate, long term) {
-            StoreView known = server.storeKnownAs(store);
-            return known != null && known.votedFor(candidate, term);
+            StoreView recorded = server.storeWithId(store);
+            return recorded != null && recorded.votedFor(candidate, term);
         }
     }
 
     private final Membership membership;
-    private final List<Seat> voters;
-    private final List<Seat> outgoing;
-    private final List<Seat> learners;
+    private final List<MemberStore> voters;
+    private final List<MemberStore> outgoing;
+    private final List<MemberStore> learners;
 
     Electorate(Membership membership, Function<NodeId, ServerView> servers) {
         this.membership = membership;
-        Function<NodeId, Seat> seat = id -> new Seat(servers.apply(id), membership.storeOf(id));
-        voters = membership.voters().stream().map(seat).toList();
-        outgoing = membership.outgoingVoters().stream().map(seat).toList();
-        learners = membership.learners().stream().map(seat).toList();
+        Function<NodeId, MemberStore> member = id -> new MemberStore(servers.apply(id), membership.storeOf(id));
+        voters = membership.voters().stream().map(member).toList();
+        outgoing = membership.outgoingVoters().stream().map(member).toList();
+        learners = membership.learners().stream().map(member).toList();
     }
 
     Membership membership() {
@@ -50,8 +50,8 @@ final class Electorate {
         return membership.isVoter(server.id);
     }
 
-    Seat seatOf(ServerView server) {
-        return new Seat(server, membership.storeOf(server.id));
+    MemberStore storeOf(ServerView server) {
+        return new MemberStore(server, membership.storeOf(server.id));
     }
 
     /**
@@ -59,47 +59,47 @@ final class Electorate {
      * 4.3).
      */
     boolean isDurable(long index, long hash) {
-        return isQuorum(seat -> seat.holds(index, hash));
+        return isQuorum(member -> member.holds(index, hash));
     }
 
     /** Whether a quorum voted for this candidate in this term. */
     boolean isElected(NodeId candidate, long term) {
-        return isQuorum(seat -> seat.votedFor(candidate, term));
+        return isQuorum(member -> member.votedFor(candidate, term));
     }
 
     /** The invariant that a leader violates by committing this entry without a quorum. */
-    String brokenByCommitOf(ServerView leader, long index, long hash) {
-        boolean alone = !isVoter(leader)
+    String violatedByCommitOf(ServerView leader, long index, long hash) {
+        boolean countsItself = !isVoter(leader)
                 && leader.store().holds(index, hash)
-                && 2 * (count(voters, seat -> seat.holds(index, hash)) + 1) > voters.size();
-        return alone ? "M6" : brokenBy(seat -> seat.holds(index, hash), "S7");
+                && 2 * (count(voters, member -> member.holds(index, hash)) + 1) > voters.size();
+        return countsItself ? "M6" : violatedBy(member -> member.holds(index, hash), "S7");
     }
 
     /** The invariant that a candidate violates by winning this term without a quorum. */
-    String brokenByElectionOf(NodeId candidate, long term) {
-        return brokenBy(seat -> seat.votedFor(candidate, term), "S1");
+    String violatedByElectionOf(NodeId candidate, long term) {
+        return violatedBy(member -> member.votedFor(candidate, term), "S1");
     }
 
-    private String brokenBy(Predicate<Seat> condition, String otherwise) {
+    private String violatedBy(Predicate<MemberStore> condition, String otherwise) {
         if (!outgoing.isEmpty() && (isMajority(voters, condition) || isMajority(outgoing, condition))) {
             return "M4";
         }
-        boolean byLearners = 2 * (count(voters, condition) + count(learners, condition)) > voters.size();
-        return byLearners ? "M5" : otherwise;
+        boolean countsLearners = 2 * (count(voters, condition) + count(learners, condition)) > voters.size();
+        return countsLearners ? "M5" : otherwise;
     }
 
-    private boolean isQuorum(Predicate<Seat> condition) {
+    private boolean isQuorum(Predicate<MemberStore> condition) {
         return isMajority(voters, condition) && (outgoing.isEmpty() || isMajority(outgoing, condition));
     }
 
-    private static boolean isMajority(List<Seat> seats, Predicate<Seat> condition) {
-        return 2 * count(seats, condition) > seats.size();
+    private static boolean isMajority(List<MemberStore> members, Predicate<MemberStore> condition) {
+        return 2 * count(members, condition) > members.size();
     }
 
-    private static int count(List<Seat> seats, Predicate<Seat> condition) {
+    private static int count(List<MemberStore> members, Predicate<MemberStore> condition) {
         int count = 0;
-        for (Seat seat : seats) {
-            count += condition.test(seat) ? 1 : 0;
+        for (MemberStore member : members) {
+            count += condition.test(member) ? 1 : 0;
         }
         return count;
     }

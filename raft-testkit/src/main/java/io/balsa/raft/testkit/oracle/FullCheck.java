@@ -20,8 +20,8 @@ final class FullCheck {
      * Records a commit by the leader of this term. An old leader may commit late, since later leaders have the entries
      * (S4).
      */
-    void onCommitted(Electorate by, long term) {
-        committedBy = by;
+    void onCommitted(Electorate electorate, long term) {
+        committedBy = electorate;
         for (ServerView view : servers) {
             if (view.isUp && view.role == RaftRole.LEADER && view.term > term) {
                 checkLeader(view);
@@ -49,29 +49,30 @@ final class FullCheck {
      */
     void checkUpToDate(ServerView view) {
         StoreView store = view.store();
-        long held = committedLog.heldByAllOf(store.lastTerm());
-        if (!store.holds(held, committedLog.hashAt(held))) {
+        long requiredIndex = committedLog.prefixRequiredByTerm(store.lastTerm());
+        if (!store.holds(requiredIndex, committedLog.hashAt(requiredIndex))) {
             throw new Violation(
                     "S10",
                     view.id + " ends with an entry of term " + store.lastTerm()
-                            + " on its disk, without everything that was committed before, up to " + held);
+                            + " on its disk, without everything that was committed before, up to " + requiredIndex);
         }
     }
 
     void check() {
         for (ServerView view : servers) {
-            if (view.hasLived) {
-                checkOne(view);
+            if (view.hasStarted) {
+                checkServer(view);
             }
         }
-        Electorate by = committedBy;
-        if (by != null && !by.isDurable(committedLog.size(), committedLog.hashAt(committedLog.size()))) {
+        Electorate electorate = committedBy;
+        if (electorate != null
+                && !electorate.isDurable(committedLog.size(), committedLog.hashAt(committedLog.size()))) {
             throw new Violation(
                     "S7", "entry " + committedLog.size() + " is committed, but no longer durable on a quorum");
         }
     }
 
-    private void checkOne(ServerView view) {
+    private void checkServer(ServerView view) {
         if (!view.log.hasCommitted(view.commitIndex)) {
             throw new Violation("S9", view.id + " lacks entries below its own commit index " + view.commitIndex);
         }

@@ -24,20 +24,20 @@ import java.util.Map;
 public final class FullReplay {
 
     private record State(
-            long term, long hash, long membershipIndex, ByteBuffer group, ByteBuffer sessions, long lastCommand) {}
+            long term, long hash, long membershipIndex, ByteBuffer groupState, ByteBuffer sessions, long lastCommand) {}
 
-    private final boolean hashed;
+    private final boolean isHashed;
     private final SessionTable table = new SessionTable();
     private final List<State> states = new ArrayList<>(); // by index, from 1
     private long hash = RollingHash.START;
     private long membershipIndex;
     private long lastCommand;
-    private ByteBuffer group = ByteBuffer.allocate(0);
+    private ByteBuffer groupState = ByteBuffer.allocate(0);
     private ByteBuffer sessions = encodeSessions();
 
     /** For a cluster with these settings. */
     public FullReplay(RaftConfig config) {
-        hashed = config.divergenceInterval() > 0;
+        isHashed = config.divergenceInterval() > 0;
     }
 
     /** The cluster runs with these limits instead of the standard ones. Call it before the first entry. */
@@ -50,11 +50,12 @@ public final class FullReplay {
         if (index != states.size() + 1L) {
             return;
         }
-        boolean ofSession = run.kind() == EntryKind.SESSION;
-        if (index == 1 || (ofSession && SessionRequest.hasLaterVersion(run.payload(index)))) {
-            group = run.payload(index); // the first no-op and activations carry the whole group state
-        } else if (ofSession) {
-            SessionScope scope = new SessionScope(GroupStates.libraryLevel(group), GroupStates.historyId(group));
+        boolean isSessionEntry = run.kind() == EntryKind.SESSION;
+        if (index == 1 || (isSessionEntry && SessionRequest.hasLaterVersion(run.payload(index)))) {
+            groupState = run.payload(index); // the first no-op and activations carry the whole group state
+        } else if (isSessionEntry) {
+            SessionScope scope =
+                    new SessionScope(GroupStates.libraryLevel(groupState), GroupStates.historyId(groupState));
             table.apply(scope, index, run.term(), run.payload(index), command -> {
                 lastCommand = index;
                 return ((SessionAnswer.Executed) SessionAnswer.decode(result)).result();
@@ -67,7 +68,7 @@ public final class FullReplay {
         }
         hash = RollingHash.next(
                 hash, index, run.kind().code(), run.payload(index).order(RollingHash.ORDER), result);
-        states.add(new State(run.term(), hashed ? hash : 0, membershipIndex, group, sessions, lastCommand));
+        states.add(new State(run.term(), isHashed ? hash : 0, membershipIndex, groupState, sessions, lastCommand));
     }
 
     private ByteBuffer encodeSessions() {
@@ -99,8 +100,8 @@ public final class FullReplay {
         require(saved.getLong() == expected.term, database, "term");
         require(saved.getLong() == expected.hash, database, "hash");
         require(saved.getLong() == expected.membershipIndex, database, "membership");
-        int groupBytes = Math.min(expected.group.remaining(), saved.remaining());
-        require(saved.slice(saved.position(), groupBytes).equals(expected.group), database, "feature levels");
+        int groupBytes = Math.min(expected.groupState.remaining(), saved.remaining());
+        require(saved.slice(saved.position(), groupBytes).equals(expected.groupState), database, "feature levels");
         require(saved.position(saved.position() + groupBytes).equals(expected.sessions), database, "sessions");
     }
 

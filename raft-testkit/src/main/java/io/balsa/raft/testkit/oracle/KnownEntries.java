@@ -12,12 +12,12 @@ final class KnownEntries {
     private long[] terms = new long[64];
     private long[] hashes = new long[64];
     // by index: pairs of term and hash, for all terms but the first
-    private long[] @Nullable [] others = new long[64][];
+    private long[] @Nullable [] otherTerms = new long[64][];
 
     /** Whether this hash matches the one known for this index and term. The first hash is recorded. */
-    boolean agree(long index, long term, long hash) {
+    boolean recordOrMatch(long index, long term, long hash) {
         int at = (int) index - 1;
-        reserve(at + 1);
+        ensureCapacity(at + 1);
         if (terms[at] == term) {
             return hashes[at] == hash;
         }
@@ -26,7 +26,7 @@ final class KnownEntries {
             hashes[at] = hash;
             return true;
         }
-        return agreeAmongOthers(at, term, hash);
+        return recordOrMatchOtherTerm(at, term, hash);
     }
 
     /** Whether any log has ever held this entry. */
@@ -36,34 +36,34 @@ final class KnownEntries {
             return index == 0;
         }
         boolean found = terms[at] == term && hashes[at] == hash;
-        long[] pairs = others[at];
+        long[] pairs = otherTerms[at];
         for (int i = 0; pairs != null && i < pairs.length; i += 2) {
             found |= pairs[i] == term && pairs[i + 1] == hash;
         }
         return found;
     }
 
-    private boolean agreeAmongOthers(int at, long term, long hash) {
-        long[] pairs = others[at];
+    private boolean recordOrMatchOtherTerm(int at, long term, long hash) {
+        long[] pairs = otherTerms[at];
         int length = pairs == null ? 0 : pairs.length;
         for (int i = 0; i < length && pairs != null; i += 2) {
             if (pairs[i] == term) {
                 return pairs[i + 1] == hash;
             }
         }
-        long[] more = pairs == null ? new long[2] : Arrays.copyOf(pairs, length + 2);
-        more[length] = term;
-        more[length + 1] = hash;
-        others[at] = more;
+        long[] extended = pairs == null ? new long[2] : Arrays.copyOf(pairs, length + 2);
+        extended[length] = term;
+        extended[length + 1] = hash;
+        otherTerms[at] = extended;
         return true;
     }
 
-    private void reserve(int size) {
+    private void ensureCapacity(int size) {
         if (size > terms.length) {
-            int larger = Math.max(size, 2 * terms.length);
-            terms = Arrays.copyOf(terms, larger);
-            hashes = Arrays.copyOf(hashes, larger);
-            others = Arrays.copyOf(others, larger);
+            int capacity = Math.max(size, 2 * terms.length);
+            terms = Arrays.copyOf(terms, capacity);
+            hashes = Arrays.copyOf(hashes, capacity);
+            otherTerms = Arrays.copyOf(otherTerms, capacity);
         }
     }
 }

@@ -63,13 +63,13 @@ final class LeaderWindows {
         }
 
         /** Assumes that nothing is in flight any more. */
-        void forget() {
+        void dropInFlight() {
             batches.clear();
             bytes = 0;
         }
 
         void clear() {
-            forget();
+            dropInFlight();
             acknowledgedIndex = 0;
         }
     }
@@ -102,15 +102,15 @@ final class LeaderWindows {
         if (term == 0) {
             return;
         }
-        if (input instanceof Input.Received arrived) {
-            Message message = arrived.message();
+        if (input instanceof Input.Received received) {
+            Message message = received.message();
             if (message instanceof AppendEntriesAccepted accepted && accepted.term() == term) {
                 follower(accepted.from()).freeUpTo(accepted.matchIndex());
             } else if (message instanceof AppendEntriesRejected rejected) {
-                follower(rejected.from()).forget();
+                follower(rejected.from()).dropInFlight();
             }
         } else if (input instanceof Input.Unreachable unreachable) {
-            follower(unreachable.peer()).forget();
+            follower(unreachable.peer()).dropInFlight();
         }
     }
 

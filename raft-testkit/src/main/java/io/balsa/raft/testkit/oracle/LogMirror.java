@@ -21,10 +21,10 @@ final class LogMirror {
     private int last;
 
     /** An empty log of a server that knows this membership. */
-    LogMirror(CommittedLog committedLog, MembershipRows.Row known) {
+    LogMirror(CommittedLog committedLog, MembershipRows.Row initial) {
         this.committedLog = committedLog;
-        memberships = new MembershipRows(known.membership());
-        memberships.beginWith(known);
+        memberships = new MembershipRows(initial.membership());
+        memberships.resetTo(initial);
     }
 
     /** The last index that a snapshot has replaced. */
@@ -89,7 +89,7 @@ final class LogMirror {
         }
         long hash = hashAt(first - 1L);
         last = first - 1 + run.count();
-        reserve(last);
+        ensureCapacity(last);
         Arrays.fill(terms, first - 1, last, run.term());
         Arrays.fill(commands, first - 1, last, run.kind() == EntryKind.COMMAND || run.kind() == EntryKind.SESSION);
         for (int i = 0; i < entryHashes.length; i++) {
@@ -101,24 +101,24 @@ final class LogMirror {
     }
 
     /** Replaces the whole log with a snapshot that ends at this committed index. */
-    void beginAfter(long index, MembershipRows.Row membership) {
+    void resetToSnapshot(long index, MembershipRows.Row membership) {
         base = (int) index;
         last = base;
-        memberships.beginWith(membership);
+        memberships.resetTo(membership);
     }
 
-    private void reserve(int size) {
+    private void ensureCapacity(int size) {
         if (size > terms.length) {
-            int larger = Math.max(size, 2 * terms.length);
-            terms = Arrays.copyOf(terms, larger);
-            hashes = Arrays.copyOf(hashes, larger);
-            commands = Arrays.copyOf(commands, larger);
+            int capacity = Math.max(size, 2 * terms.length);
+            terms = Arrays.copyOf(terms, capacity);
+            hashes = Arrays.copyOf(hashes, capacity);
+            commands = Arrays.copyOf(commands, capacity);
         }
     }
 
     void copyFrom(LogMirror other) {
         last = 0;
-        reserve(other.last);
+        ensureCapacity(other.last);
         base = other.base;
         last = other.last;
         if (last > base) {

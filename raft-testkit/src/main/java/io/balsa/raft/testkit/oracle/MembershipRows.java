@@ -31,7 +31,7 @@ public final class MembershipRows {
     }
 
     /** Replaces all rows with this one. */
-    public void beginWith(Row first) {
+    public void resetTo(Row first) {
         rows.clear();
         rows.add(first);
     }

@@ -14,9 +14,9 @@ final class MembershipRules {
     private MembershipRules() {}
 
     /** The membership in effect is the latest in the log (M1). */
-    static void requireLatest(ServerView view, CoreFacts core) {
+    static void requireLatest(ServerView view, CoreState core) {
         MembershipRows.Row latest = view.log.memberships().latest();
-        boolean same = view.hasAgreedOn(core.membership(), latest.membership())
+        boolean same = view.isAlreadyChecked(core.membership(), latest.membership())
                 || core.membership().equals(latest.membership());
         if (core.membershipIndex() != latest.index() || !same) {
             throw new Violation(
@@ -34,9 +34,9 @@ final class MembershipRules {
                     MembershipRows.Row before = view.log.memberships().asOf(index - 1);
                     MembershipRows.Row after = view.log.memberships().asOf(index);
                     // A joining node knows only its seeds.
-                    boolean knowsBefore =
+                    boolean knowsPrevious =
                             before.index() > 0 || before.membership().contains(view.id);
-                    if (knowsBefore && !view.isForced(index)) {
+                    if (knowsPrevious && !view.isForced(index)) {
                         requireOverlap(view, before.membership(), after);
                     }
                     if (asLeader && run.term() == ready.term()) {
@@ -72,21 +72,22 @@ final class MembershipRules {
      */
     private static void requireOverlap(ServerView view, Membership before, MembershipRows.Row row) {
         Membership after = row.membership();
-        boolean throughJoint;
+        boolean isValidJointStep;
         if (before.isJoint()) {
-            throughJoint = !after.isJoint()
+            isValidJointStep = !after.isJoint()
                     && after.voters().equals(before.voters())
                     && after.learners().equals(before.learners());
         } else {
-            throughJoint = !after.isJoint() || after.outgoingVoters().equals(before.voters());
+            isValidJointStep = !after.isJoint() || after.outgoingVoters().equals(before.voters());
         }
-        if (!throughJoint) {
+        if (!isValidJointStep) {
             throw new Violation("M4", view.id + " has at " + row.index() + " " + after + " after " + before);
         }
         boolean joint = before.isJoint() || after.isJoint();
         boolean overlap = joint
-                ? keepStores(before, after)
-                : doMajoritiesMeet(before.voters().size(), after.voters().size(), common(before, after));
+                ? keepsStoreIds(before, after)
+                : doMajoritiesIntersect(
+                        before.voters().size(), after.voters().size(), countCommonVoters(before, after));
         if (!overlap) {
             throw new Violation(
                     "M3",
@@ -96,30 +97,30 @@ final class MembershipRules {
     }
 
     /** A voter with a different store counts as a different voter. */
-    private static boolean keepStores(Membership before, Membership after) {
+    private static boolean keepsStoreIds(Membership before, Membership after) {
         for (NodeId id : before.members().keySet()) {
-            if (before.isVoter(id) && after.isVoter(id) && !isSame(before, after, id)) {
+            if (before.isVoter(id) && after.isVoter(id) && !hasSameStore(before, after, id)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static int common(Membership before, Membership after) {
+    private static int countCommonVoters(Membership before, Membership after) {
         int common = 0;
         for (NodeId id : before.voters()) {
-            common += after.voters().contains(id) && isSame(before, after, id) ? 1 : 0;
+            common += after.voters().contains(id) && hasSameStore(before, after, id) ? 1 : 0;
         }
         return common;
     }
 
-    private static boolean isSame(Membership before, Membership after, NodeId id) {
+    private static boolean hasSameStore(Membership before, Membership after, NodeId id) {
         long store = before.storeOf(id);
         return store == 0 || after.storeOf(id) == 0 || store == after.storeOf(id);
     }
 
     /** Whether any majority of one voter set must intersect any majority of the other. */
-    static boolean doMajoritiesMeet(int sizeOfOne, int sizeOfOther, int common) {
+    static boolean doMajoritiesIntersect(int sizeOfOne, int sizeOfOther, int common) {
         return Math.max(0, sizeOfOne / 2 + 1 - (sizeOfOne - common))
                         + Math.max(0, sizeOfOther / 2 + 1 - (sizeOfOther - common))
                 > common;
@@ -140,9 +141,9 @@ final class MembershipRules {
         if (ready.role() == RaftRole.CANDIDATE && view.mayCampaign) {
             view.campaignedTerm = ready.term();
         }
-        boolean isOut =
+        boolean hasLostVote =
                 !latest.isVoter(view.id) && view.log.memberships().latest().index() <= ready.commitIndex();
-        if (ready.role() == RaftRole.LEADER && isOut) {
+        if (ready.role() == RaftRole.LEADER && hasLostVote) {
             throw new Violation("M6", view.id + " leads although the committed membership gives it no vote");
         }
     }

@@ -83,22 +83,22 @@ final class MessageChecks implements Message.Handler {
     /** Needs no durable state. */
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
-        requireRemoval(reply, reply.removedAt());
+        requireCommittedRemoval(reply, reply.removedAt());
     }
 
     /** A removal notice must be true, because its receiver stops campaigning. */
-    private void requireRemoval(Message reply, long index) {
-        boolean isTrue = index == 0
+    private void requireCommittedRemoval(Message reply, long index) {
+        boolean isRemovalCommitted = index == 0
                 || (index <= committedLog.size()
                         && committedLog.membershipAsOf(index).index() == index
                         && !committedLog.membershipAsOf(index).membership().contains(reply.to()));
-        if (!isTrue) {
+        if (!isRemovalCommitted) {
             throw new Violation("L1", reply + ", but no membership is committed at " + index + " that lacks it");
         }
     }
 
     /** A server may vote only if it has no unrepaired loss of entries. */
-    private void requireComplete(Message message) {
+    private void requireNotUnderRepair(Message message) {
         if (sender.store().isUnderRepair()) {
             throw new Violation("D3", message + " but its lost entries are not repaired yet");
         }
@@ -107,7 +107,7 @@ final class MessageChecks implements Message.Handler {
     /** The term and the candidate's own vote must be durable. */
     @Override
     public void onRequestVote(RequestVote request) {
-        requireComplete(request);
+        requireNotUnderRepair(request);
         if (request.term() > sender.campaignedTerm) {
             requireVoter(request);
         }
@@ -117,11 +117,11 @@ final class MessageChecks implements Message.Handler {
     /** The term must be durable, and so must the vote if it is granted. */
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
-        requireRemoval(reply, reply.removedAt());
+        requireCommittedRemoval(reply, reply.removedAt());
         requireStore(reply, reply.storeId());
         requireTerm(reply);
         if (reply.granted()) {
-            requireComplete(reply);
+            requireNotUnderRepair(reply);
             requireVote(reply, reply.to());
         }
     }
@@ -145,7 +145,7 @@ final class MessageChecks implements Message.Handler {
         if (receiver.leads(reply.term()) && !isOnDisk(index, receiver.log)) {
             throw new Violation("D3", reply + " but the entries on disk differ from that leader's");
         }
-        sender.claims.requireTrue(reply, store);
+        sender.pendingAcknowledgements.requireOnDisk(reply, store);
         store.acknowledge(index);
         sender.acknowledged.onSent(reply);
     }
@@ -178,7 +178,7 @@ final class MessageChecks implements Message.Handler {
     public void onInstallSnapshot(InstallSnapshot request) {
         requireLeadership(request);
         committedLog.requireSnapshot(request.snapshot(), "a snapshot that " + sender.id + " sends");
-        if (request.snapshot().index() > sender.store().covered()) {
+        if (request.snapshot().index() > sender.store().snapshotIndex()) {
             throw new Violation(
                     "D3", request + " but its disk has " + sender.store().snapshot());
         }

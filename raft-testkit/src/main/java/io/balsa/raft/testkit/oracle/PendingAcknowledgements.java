@@ -14,44 +14,45 @@ import java.util.Deque;
  */
 final class PendingAcknowledgements {
 
-    private record Claim(NodeId leader, long term, long index, long hash) {
+    private record Acknowledgement(NodeId leader, long term, long index, long hash) {
 
-        boolean isOf(AppendEntriesAccepted reply) {
+        boolean matches(AppendEntriesAccepted reply) {
             return index == reply.matchIndex() && term == reply.term() && leader.equals(reply.to());
         }
     }
 
-    private static final int REMEMBERED = 1 << 8; // bounded, because dropped replies are not reported
+    private static final int MAX_PENDING = 1 << 8; // bounded, because dropped replies are not reported
 
-    private final Deque<Claim> claims = new ArrayDeque<>();
+    private final Deque<Acknowledgement> pending = new ArrayDeque<>();
 
     void clear() {
-        claims.clear();
+        pending.clear();
     }
 
     /** Records the replies of a Ready. The log already includes its entries. */
     void onReady(Ready ready, LogMirror log) {
         for (AfterSync message : ready.messagesAfterSync()) {
             if (message instanceof AppendEntriesAccepted reply && reply.matchIndex() <= log.last()) {
-                claims.addLast(new Claim(reply.to(), reply.term(), reply.matchIndex(), log.hashAt(reply.matchIndex())));
+                pending.addLast(new Acknowledgement(
+                        reply.to(), reply.term(), reply.matchIndex(), log.hashAt(reply.matchIndex())));
             }
         }
-        while (claims.size() > REMEMBERED) {
-            claims.removeFirst();
+        while (pending.size() > MAX_PENDING) {
+            pending.removeFirst();
         }
     }
 
     /** Checks a reply as it is sent. */
-    void requireTrue(AppendEntriesAccepted reply, StoreView store) {
-        for (Claim claim : claims) {
-            if (claim.isOf(reply)) {
-                if (!store.isWritten(claim.index, claim.hash)) {
+    void requireOnDisk(AppendEntriesAccepted reply, StoreView store) {
+        for (Acknowledgement acknowledgement : pending) {
+            if (acknowledgement.matches(reply)) {
+                if (!store.isWritten(acknowledgement.index, acknowledgement.hash)) {
                     throw new Violation("D3", reply + " but different entries are on disk");
                 }
-                Claim dropped;
+                Acknowledgement dropped;
                 do {
-                    dropped = claims.removeFirst();
-                } while (!dropped.isOf(reply));
+                    dropped = pending.removeFirst();
+                } while (!dropped.matches(reply));
                 return;
             }
         }

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class ProgressRules {
 
     private static final class Peer {
-        private @Nullable PeerProgress last;
-        private long leastMatch;
+        private @Nullable PeerProgress previous;
+        private long minMatchIndex;
         private long acknowledged;
 
-        void repliesFrom(long storeId) {
-            if (last != null && storeId != 0 && storeId != last.storeId()) {
-                last = null;
+        void onReplyFrom(long storeId) {
+            if (previous != null && storeId != 0 && storeId != previous.storeId()) {
+                previous = null;
             }
         }
     }
@@ -47,31 +47,32 @@ final class ProgressRules {
         Peer peer = peer(leaderTerm, message.from());
         if (message instanceof AppendEntriesAccepted reply) {
             peer.acknowledged = Math.max(peer.acknowledged, reply.matchIndex());
-            peer.repliesFrom(reply.storeId());
+            peer.onReplyFrom(reply.storeId());
         } else if (message instanceof HeartbeatReply reply) {
-            peer.repliesFrom(reply.storeId());
+            peer.onReplyFrom(reply.storeId());
         } else if (message instanceof AppendEntriesRejected reply && reply.lost()) {
-            peer.leastMatch = Math.min(peer.leastMatch, reply.hint().index());
+            peer.minMatchIndex = Math.min(peer.minMatchIndex, reply.hint().index());
         }
     }
 
     /** The leader of this term now has this view of a follower. */
-    void check(long leaderTerm, PeerProgress now) {
-        Peer peer = peer(leaderTerm, now.id());
-        PeerProgress last = peer.last;
-        if (now.matchIndex() > peer.acknowledged) {
+    void check(long leaderTerm, PeerProgress current) {
+        Peer peer = peer(leaderTerm, current.id());
+        PeerProgress previous = peer.previous;
+        if (current.matchIndex() > peer.acknowledged) {
             throw new Violation(
                     "S11",
-                    self + " in term " + term + " has " + now + ", but the acknowledged value is " + peer.acknowledged);
+                    self + " in term " + term + " has " + current + ", but the acknowledged value is "
+                            + peer.acknowledged);
         }
-        if (last != null
-                && (now.matchIndex() < peer.leastMatch
-                        || now.confirmedRound() < last.confirmedRound()
-                        || now.leaseRound() < last.leaseRound())) {
-            throw new Violation("S11", self + " in term " + term + " goes back from " + last + " to " + now);
+        if (previous != null
+                && (current.matchIndex() < peer.minMatchIndex
+                        || current.confirmedRound() < previous.confirmedRound()
+                        || current.leaseRound() < previous.leaseRound())) {
+            throw new Violation("S11", self + " in term " + term + " goes back from " + previous + " to " + current);
         }
-        peer.last = now.isLeaving() ? null : now;
-        peer.leastMatch = now.matchIndex();
+        peer.previous = current.isLeaving() ? null : current;
+        peer.minMatchIndex = current.matchIndex();
     }
 
     private Peer peer(long leaderTerm, NodeId id) {

@@ -35,40 +35,40 @@ final class ReadRules {
     private record ReadId(NodeId reader, long id) {}
 
     /** The last heartbeat round before a read was requested. */
-    private record After(long term, long round) {}
+    private record PrecedingRound(long term, long round) {}
 
     private static final long REMEMBERED_ROUNDS = 1 << 10;
-    private static final long OWN = Long.MAX_VALUE; // the leader always counts towards its own quorum
+    private static final long OWN_ROUND = Long.MAX_VALUE; // the leader always counts towards its own quorum
 
     private final NodeId self;
-    private final Limits limits;
+    private final TimeLimits limits;
     private final Map<Long, Long> sentNanos = new HashMap<>(); // by round of this term; never iterated
-    private final Map<ReadId, After> asked = new HashMap<>(); // never iterated
+    private final Map<ReadId, PrecedingRound> requests = new HashMap<>(); // never iterated
     // latest round, by server and store; never iterated
-    private final Map<NodeId, Map<Long, Long>> confirmed = new HashMap<>();
-    private final Set<Long> numbers; // ids of the reads forwarded by earlier incarnations
-    private final Set<Long> numbersOfIncarnation = new HashSet<>();
+    private final Map<NodeId, Map<Long, Long>> confirmedRounds = new HashMap<>();
+    private final Set<Long> earlierReadIds; // ids of the reads forwarded by earlier incarnations
+    private final Set<Long> currentReadIds = new HashSet<>();
     private final List<Membership> memberships = new ArrayList<>(); // those in effect since the last Ready, in order
     private long term;
     private long round;
     private long nowNanos;
 
     /** Creates the rules for one incarnation, given the read ids that earlier ones used. */
-    ReadRules(NodeId self, Set<Long> numbers, Limits limits) {
+    ReadRules(NodeId self, Set<Long> earlierReadIds, TimeLimits limits) {
         this.self = self;
         this.limits = limits;
-        this.numbers = numbers;
+        this.earlierReadIds = earlierReadIds;
     }
 
     /** Called when the incarnation ends. */
     void end() {
-        numbers.addAll(numbersOfIncarnation);
+        earlierReadIds.addAll(currentReadIds);
     }
 
     /** Called before the core steps this input. */
     void onStep(RaftCore core, Input input) {
-        begin(core.currentTerm());
-        remember(core.membership());
+        enterTerm(core.currentTerm());
+        recordMembership(core.membership());
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
         }
@@ -76,19 +76,19 @@ final class ReadRules {
             return;
         }
         if (input instanceof Input.ReadRequested read) {
-            asked.put(new ReadId(self, read.read()), new After(term, round));
+            requests.put(new ReadId(self, read.read()), new PrecedingRound(term, round));
         } else if (input instanceof Input.Received received) {
             Message message = received.message();
             if (message instanceof HeartbeatReply reply && reply.term() == term) {
                 confirm(reply);
             } else if (message instanceof ReadRequest read && read.term() == term) {
-                asked.putIfAbsent(new ReadId(read.from(), read.id()), new After(term, round));
+                requests.putIfAbsent(new ReadId(read.from(), read.id()), new PrecedingRound(term, round));
             }
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal duplicate is harmless
-    private void remember(Membership membership) {
+    private void recordMembership(Membership membership) {
         if (memberships.isEmpty() || memberships.get(memberships.size() - 1) != membership) {
             memberships.add(membership);
         }
@@ -100,37 +100,37 @@ final class ReadRules {
                     "R2",
                     self + " hears " + reply + " before it sends round " + reply.round() + ": " + round + " so far");
         }
-        confirmed
+        confirmedRounds
                 .computeIfAbsent(reply.from(), from -> new HashMap<>())
                 .merge(reply.storeId(), reply.round(), Math::max);
     }
 
-    private void begin(long inTerm) {
+    private void enterTerm(long inTerm) {
         if (term != inTerm) {
             term = inTerm;
             round = 0;
-            confirmed.clear();
-            asked.clear();
+            confirmedRounds.clear();
+            requests.clear();
             sentNanos.clear();
         }
     }
 
     /** Checks a Ready. */
     void onReady(RaftCore core, Ready ready) {
-        begin(core.currentTerm());
-        remember(core.membership());
+        enterTerm(core.currentTerm());
+        recordMembership(core.membership());
         for (Message message : ready.messages()) {
             if (message instanceof ReadReply reply && reply.term() == term) {
-                require(new ReadId(reply.to(), reply.id()));
-            } else if (message instanceof ReadRequest question && numbers.contains(question.id())) {
-                throw new Violation("R2", question + " has the read id of an earlier incarnation");
-            } else if (message instanceof ReadRequest question) {
-                numbersOfIncarnation.add(question.id());
+                requireConfirmed(new ReadId(reply.to(), reply.id()));
+            } else if (message instanceof ReadRequest request && earlierReadIds.contains(request.id())) {
+                throw new Violation("R2", request + " has the read id of an earlier incarnation");
+            } else if (message instanceof ReadRequest request) {
+                currentReadIds.add(request.id());
             }
         }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.ReadReady read) {
-                require(new ReadId(self, read.read()));
+                requireConfirmed(new ReadId(self, read.read()));
             } else if (notice instanceof Notice.LeaseReady read && core.role() == RaftRole.LEADER) {
                 requireLease(read);
             }
@@ -156,12 +156,12 @@ final class ReadRules {
         for (Membership membership : memberships) {
             latest = Math.max(latest, latestConfirmed(membership));
         }
-        long sent = latest == OWN ? nowNanos : sentNanos.getOrDefault(latest, Long.MIN_VALUE);
-        boolean isLease = limits.lease() > 0
+        long sent = latest == OWN_ROUND ? nowNanos : sentNanos.getOrDefault(latest, Long.MIN_VALUE);
+        boolean isValidLease = limits.leaseNanos() > 0
                 && sent != Long.MIN_VALUE
-                && read.untilNanos() - sent <= limits.lease()
+                && read.untilNanos() - sent <= limits.leaseNanos()
                 && read.untilNanos() - nowNanos > 0;
-        if (!isLease) {
+        if (!isValidLease) {
             throw new Violation(
                     "R3",
                     self + " has a lease until " + read.untilNanos() + " at " + nowNanos
@@ -182,7 +182,7 @@ final class ReadRules {
         long[] rounds = new long[voters.size()];
         int next = 0;
         for (NodeId voter : voters) {
-            rounds[next++] = voter.equals(self) ? OWN : latestConfirmed(membership, voter);
+            rounds[next++] = voter.equals(self) ? OWN_ROUND : latestConfirmed(membership, voter);
         }
         Arrays.sort(rounds);
         return rounds[(rounds.length - 1) / 2];
@@ -193,30 +193,30 @@ final class ReadRules {
      * membership restores its vote, its earlier replies count too: they were true when they were sent.
      */
     private long latestConfirmed(Membership membership, NodeId voter) {
-        long known = membership.storeOf(voter);
+        long recordedStore = membership.storeOf(voter);
         long latest = 0;
-        for (Map.Entry<Long, Long> answer :
-                confirmed.getOrDefault(voter, Map.of()).entrySet()) {
-            if (known == 0 || answer.getKey() == 0 || answer.getKey() == known) {
-                latest = Math.max(latest, answer.getValue());
+        for (Map.Entry<Long, Long> storeRound :
+                confirmedRounds.getOrDefault(voter, Map.of()).entrySet()) {
+            if (recordedStore == 0 || storeRound.getKey() == 0 || storeRound.getKey() == recordedStore) {
+                latest = Math.max(latest, storeRound.getValue());
             }
         }
         return latest;
     }
 
-    private void require(ReadId read) {
-        After after = asked.get(read);
-        if (after == null) {
+    private void requireConfirmed(ReadId read) {
+        PrecedingRound preceding = requests.get(read);
+        if (preceding == null) {
             return;
         }
-        for (Membership known : memberships) {
-            if (latestConfirmed(known) > after.round) {
+        for (Membership membership : memberships) {
+            if (latestConfirmed(membership) > preceding.round) {
                 return;
             }
         }
         throw new Violation(
                 "R2",
-                self + " answers " + read + ", asked after round " + after.round + " of term " + term
-                        + ", but no quorum has confirmed a later one: " + confirmed.size() + " have any");
+                self + " answers " + read + ", asked after round " + preceding.round + " of term " + term
+                        + ", but no quorum has confirmed a later one: " + confirmedRounds.size() + " have any");
     }
 }

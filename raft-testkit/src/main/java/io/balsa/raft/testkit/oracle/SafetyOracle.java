@@ -36,24 +36,24 @@ import java.util.Set;
  */
 public final class SafetyOracle {
 
-    private static final int MOST_SERVERS = 1 << 10;
+    private static final int MAX_SERVERS = 1 << 10;
 
     private final Optional<RaftConfig> config;
     private final Membership initialMembership;
     private final List<ServerView> servers = new ArrayList<>();
     private ServerView[] byNumber = new ServerView[8];
 
-    private final KnownEntries known = new KnownEntries();
+    private final KnownEntries knownEntries = new KnownEntries();
     private final CommittedLog committedLog;
-    private final TermLeaders elected;
-    private final FullCheck all;
+    private final TermLeaders termLeaders;
+    private final FullCheck fullCheck;
     private final CommitRules commits;
-    private final ReadAnswers reads;
+    private final ReadIndexRules reads;
     private final SessionRules sessions = new SessionRules();
-    private final Set<Handover> handovers = new HashSet<>(); // never iterated
+    private final Set<Transfer> transfers = new HashSet<>(); // never iterated
 
     /** A leadership transfer to this server. */
-    private record Handover(long term, NodeId target) {}
+    private record Transfer(long term, NodeId target) {}
 
     /** Creates an oracle for this initial membership. Without a configuration, it checks no limits. */
     public SafetyOracle(Membership initialMembership) {
@@ -69,10 +69,10 @@ public final class SafetyOracle {
         this.initialMembership = initialMembership;
         this.config = config;
         committedLog = new CommittedLog(initialMembership);
-        elected = new TermLeaders(committedLog);
-        all = new FullCheck(servers, committedLog);
-        commits = new CommitRules(committedLog, elected, all);
-        reads = new ReadAnswers(committedLog);
+        termLeaders = new TermLeaders(committedLog);
+        fullCheck = new FullCheck(servers, committedLog);
+        commits = new CommitRules(committedLog, termLeaders, fullCheck);
+        reads = new ReadIndexRules(committedLog);
     }
 
     /**
@@ -81,11 +81,11 @@ public final class SafetyOracle {
      */
     public SafetyOracle forkAt(long index) {
         SafetyOracle fork = new SafetyOracle(initialMembership, config);
-        fork.committedLog.beginWith(committedLog, index);
+        fork.committedLog.copyPrefixOf(committedLog, index);
         for (long at = 1; at <= index; at++) {
-            fork.known.agree(at, committedLog.termAt(at), committedLog.hashAt(at));
+            fork.knownEntries.recordOrMatch(at, committedLog.termAt(at), committedLog.hashAt(at));
         }
-        fork.sessions.beginWith(sessions, committedLog.termAt(1), index);
+        fork.sessions.copyPrefixOf(sessions, committedLog.termAt(1), index);
         return fork;
     }
 
@@ -94,8 +94,8 @@ public final class SafetyOracle {
         if (id.value() < byNumber.length && byNumber[number] != null) {
             return byNumber[number];
         }
-        if (id.value() > MOST_SERVERS) {
-            throw new IllegalArgumentException("servers have numbers up to " + MOST_SERVERS + ", not " + id);
+        if (id.value() > MAX_SERVERS) {
+            throw new IllegalArgumentException("servers have numbers up to " + MAX_SERVERS + ", not " + id);
         }
         if (number >= byNumber.length) {
             byNumber = Arrays.copyOf(byNumber, 2 * number);
@@ -106,10 +106,10 @@ public final class SafetyOracle {
         return view;
     }
 
-    private ServerView runningView(NodeId id, String does) {
+    private ServerView runningView(NodeId id, String action) {
         ServerView view = view(id);
         if (!view.isUp) {
-            throw new Violation("A1", id + " is down and " + does);
+            throw new Violation("A1", id + " is down and " + action);
         }
         return view;
     }
@@ -121,12 +121,12 @@ public final class SafetyOracle {
 
     /** The number of leaders elected so far. */
     public int leaders() {
-        return elected.count();
+        return termLeaders.count();
     }
 
     /** Whether these servers can elect one of themselves, judging by their disks. */
-    public boolean canElect(Collection<NodeId> some) {
-        return Electability.isPossible(some, this::view);
+    public boolean canElect(Collection<NodeId> candidates) {
+        return Electability.isPossible(candidates, this::view);
     }
 
     /** From now on clocks may drift by more than the settings allow for, so leases guarantee nothing (R3). */
@@ -140,19 +140,19 @@ public final class SafetyOracle {
      * Checks the state that a server found on startup. A new store has no obligations; the lost one still counts in the
      * memberships that record it.
      *
-     * @param entries the whole log
+     * @param hasLogChanged the whole log
      */
-    public void onStart(NodeId id, StoredState found, List<EntryRun> entries) {
+    public void onStart(NodeId id, StoredState stored, List<EntryRun> entries) {
         ServerView view = view(id);
         StoreView before = view.store();
-        boolean hadLived = view.hasLived;
-        view.initialMembership = found.initialMembership();
-        new StartRules(view, committedLog, known, found, entries).start();
+        boolean hadStarted = view.hasStarted;
+        view.initialMembership = stored.initialMembership();
+        new StartRules(view, committedLog, knownEntries, stored, entries).start();
         view.acknowledged.onStart();
-        adopt(view);
-        boolean isNew = !hadLived || view.store() != before;
+        adoptLatestMembership(view);
+        boolean isNew = !hadStarted || view.store() != before;
         for (long index = view.log.base() + 1; isNew && index <= view.log.last(); index++) {
-            match(view, index); // after a restart, every entry was already checked when it was appended
+            checkLogMatching(view, index); // after a restart, every entry was already checked when it was appended
         }
     }
 
@@ -176,20 +176,20 @@ public final class SafetyOracle {
 
     /** Records the end of a server's process. Any action before its next start is a violation. */
     public void onCrash(NodeId id) {
-        view(id).end();
+        view(id).onStopped();
     }
 
     /** Records that a server's Readies up to this number are durable. */
     public void onDurable(NodeId id, long number) {
         ServerView view = runningView(id, "syncs");
-        boolean entries = false;
+        boolean hasLogChanged = false;
         while (!view.writes.isEmpty() && view.writes.peek().number() <= number) {
             ServerView.Write write = view.writes.remove();
             write.applyTo(view.store());
-            entries |= !write.runs().isEmpty() || write.install().isPresent();
+            hasLogChanged |= !write.runs().isEmpty() || write.install().isPresent();
         }
-        if (entries) {
-            all.checkUpToDate(view);
+        if (hasLogChanged) {
+            fullCheck.checkUpToDate(view);
         }
     }
 
@@ -199,10 +199,10 @@ public final class SafetyOracle {
     public void onStep(NodeId id, RaftCore core, Input input) {
         ServerView view = view(id);
         if (view.elections.isEmpty() && config.isPresent()) {
-            Limits limits = Limits.of(config.get());
+            TimeLimits limits = TimeLimits.of(config.get());
             view.elections = Optional.of(new ElectionRules(view, limits));
             view.reads = Optional.of(new ReadRules(id, view.forwardedReads, limits));
-            MembershipRules.requireLatest(view, CoreFacts.of(core)); // the core has not stepped yet
+            MembershipRules.requireLatest(view, CoreState.of(core)); // the core has not stepped yet
         }
         if (view.elections.isPresent()) {
             view.elections.get().onStep(core, input);
@@ -219,7 +219,7 @@ public final class SafetyOracle {
     void onStep(NodeId id, Input input) {
         ServerView view = runningView(id, "steps");
         if (input instanceof Input.ReadRequested read) {
-            reads.onAsked(view, read);
+            reads.onRequested(view, read);
         } else {
             view.snapshots.onStep(input);
             view.transfers.onStep(input);
@@ -235,7 +235,7 @@ public final class SafetyOracle {
             view.elections.get().onReady(ready);
             view.reads.orElseThrow().onReady(core, ready);
         }
-        onReady(id, CoreFacts.of(core), ready);
+        onReady(id, CoreState.of(core), ready);
         view.effects.checkLastStep(core);
         if (ready.role() == RaftRole.LEADER) {
             for (PeerProgress follower : core.followers()) {
@@ -245,23 +245,23 @@ public final class SafetyOracle {
     }
 
     /** See {@link #onReady(NodeId, RaftCore, Ready)}. */
-    void onReady(NodeId id, CoreFacts core, Ready ready) {
+    void onReady(NodeId id, CoreState core, Ready ready) {
         ServerView view = runningView(id, "produces output");
-        boolean stillLeads = view.leads(ready.term()) && ready.role() == RaftRole.LEADER;
+        boolean staysLeader = view.leads(ready.term()) && ready.role() == RaftRole.LEADER;
         boolean wasOrIsLeader = view.leads(ready.term()) || ready.role() == RaftRole.LEADER;
         boolean isNewRole = MembershipRules.isNewRole(view, ready);
         boolean hadVote = view.hasVote();
         long lastBefore = view.log.last();
-        CommitRules.Before before = new CommitRules.Before(
+        CommitRules.PreviousMembership before = new CommitRules.PreviousMembership(
                 view.electorate(), view.log.memberships().latest().index());
         view.adoptTermAndVote(ready);
-        view.snapshots.install(ready, stillLeads);
-        append(view, ready, stillLeads);
+        view.snapshots.install(ready, staysLeader);
+        append(view, ready, staysLeader);
         ready.entries().forEach(sessions::onAppended);
-        view.claims.onReady(ready, view.log);
+        view.pendingAcknowledgements.onReady(ready, view.log);
         view.acknowledged.onReady(ready);
-        adopt(view);
-        checkPlace(view, core.durableIndex(), ready);
+        adoptLatestMembership(view);
+        checkIndexes(view, core.durableIndex(), ready);
         view.snapshots.onReady(ready, core.baseIndex());
         MembershipRules.requireLatest(view, core);
         MembershipRules.onAppended(view, ready, wasOrIsLeader);
@@ -271,32 +271,32 @@ public final class SafetyOracle {
         }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.RoleChanged changed && changed.role() == RaftRole.LEADER) {
-                elected.onLeader(view, changed.term());
+                termLeaders.onLeader(view, changed.term());
                 view.catchUp.clear();
             }
         }
         view.term = ready.term();
         view.role = ready.role();
         if (ready.commitIndex() > view.commitIndex) {
-            commits.onCommit(view, ready, stillLeads, before);
+            commits.onCommit(view, ready, staysLeader, before);
         } else if (ready.commitIndex() < view.commitIndex) {
             throw new Violation("D1", id + " lowers its commit index from " + view.commitIndex);
         }
         MembershipRules.checkRole(view, ready, hadVote, isNewRole);
         view.windows.onReady(id, ready, view.electorate().membership());
-        view.transfers.onReady(ready, stillLeads, lastBefore);
+        view.transfers.onReady(ready, staysLeader, lastBefore);
         reads.onReady(view, ready);
     }
 
     /** Makes the latest membership in the server's log the one in effect. */
-    private void adopt(ServerView view) {
+    private void adoptLatestMembership(ServerView view) {
         Membership latest = view.log.memberships().latest().membership();
         if (!view.usesMembership(latest)) {
             view.adopt(new Electorate(latest, this::view));
         }
     }
 
-    private void append(ServerView view, Ready ready, boolean stillLeads) {
+    private void append(ServerView view, Ready ready, boolean staysLeader) {
         List<long[]> hashes = ready.entries().isEmpty()
                 ? List.of()
                 : new ArrayList<>(ready.entries().size());
@@ -304,29 +304,29 @@ public final class SafetyOracle {
             if (run.firstIndex() <= view.commitIndex) {
                 throw new Violation("D5", view.id + " replaces committed entries by " + run);
             }
-            if (stillLeads && run.firstIndex() <= view.log.last()) {
+            if (staysLeader && run.firstIndex() <= view.log.last()) {
                 throw new Violation("S2", view.id + " leads and replaces entries by " + run);
             }
-            long[] ofRun = EntryHashes.of(run);
-            hashes.add(ofRun);
-            view.log.append(run, ofRun);
+            long[] runHashes = EntryHashes.of(run);
+            hashes.add(runHashes);
+            view.log.append(run, runHashes);
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
-                match(view, index);
+                checkLogMatching(view, index);
             }
         }
         view.recordWrites(ready, hashes);
     }
 
     /** Log matching (S3): logs with an entry of the same index and term agree on all earlier entries. */
-    private void match(ServerView view, long index) {
+    private void checkLogMatching(ServerView view, long index) {
         long term = view.log.termAt(index);
-        if (!known.agree(index, term, view.log.hashAt(index))) {
+        if (!knownEntries.recordOrMatch(index, term, view.log.hashAt(index))) {
             throw new Violation("S3", view.id + " has another log up to " + index + "/" + term + " than others");
         }
     }
 
     /** Commit index, end of the log and term fit together (D6), and the core does not rely on what is not durable (D3). */
-    private static void checkPlace(ServerView view, long durableIndex, Ready ready) {
+    private static void checkIndexes(ServerView view, long durableIndex, Ready ready) {
         boolean inOrder = view.applied <= ready.commitIndex()
                 && ready.commitIndex() <= ready.lastIndex()
                 && ready.lastIndex() == view.log.last()
@@ -384,7 +384,7 @@ public final class SafetyOracle {
     /** A durable state machine is about to commit what it has applied, which must be durable in the server's log (P1). */
     public void onTransaction(NodeId id) {
         ServerView view = runningView(id, "commits a transaction");
-        if (view.applied > view.store().covered()
+        if (view.applied > view.store().snapshotIndex()
                 && !view.store().isWritten(view.applied, committedLog.hashAt(view.applied))) {
             throw new Violation(
                     "P1", id + " commits entry " + view.applied + " to its database before its log has synced it");
@@ -425,9 +425,10 @@ public final class SafetyOracle {
                     id + " applies at " + index + ", after " + view.applied + ", an entry other than the expected one");
         }
         view.applied = index;
-        if (!committedLog.agreeOnResult(index, EntryHashes.of(result))) {
-            String broken = run.kind() == EntryKind.SESSION ? "R4" : "S5";
-            throw new Violation(broken, id + " returns a result at " + index + " that differs from another server's");
+        if (!committedLog.recordOrMatchResult(index, EntryHashes.of(result))) {
+            String invariant = run.kind() == EntryKind.SESSION ? "R4" : "S5";
+            throw new Violation(
+                    invariant, id + " returns a result at " + index + " that differs from another server's");
         }
         sessions.onFirstEntryCommitted(committedLog.termAt(1));
         sessions.onApplied(run, index, result);
@@ -438,10 +439,10 @@ public final class SafetyOracle {
         ServerView view = runningView(message.from(), "sends something");
         message.dispatch(new MessageChecks(view, view(message.to()), committedLog));
         if (message instanceof TimeoutNow) {
-            handovers.add(new Handover(message.term(), message.to()));
+            transfers.add(new Transfer(message.term(), message.to()));
         } else if (message instanceof RequestVote request
                 && request.transfer()
-                && !handovers.contains(new Handover(request.term() - 1, request.from()))) {
+                && !transfers.contains(new Transfer(request.term() - 1, request.from()))) {
             throw new Violation("L4", request + ", but no leader of the previous term sent it TimeoutNow");
         }
         if (view.elections.isPresent()) {
@@ -454,6 +455,6 @@ public final class SafetyOracle {
      * be called at any interval.
      */
     public void fullCheck() {
-        all.check();
+        fullCheck.check();
     }
 }

@@ -36,13 +36,13 @@ final class ServerView {
 
         /** Applies the writes to the store. */
         void applyTo(StoreView store) {
-            hardState.ifPresent(store::hold);
+            hardState.ifPresent(store::write);
             if (endsRepair) {
                 store.finishRepair();
             }
             install.ifPresent(store::install);
             for (int i = 0; i < runs.size(); i++) {
-                store.hold(runs.get(i), hashes.get(i));
+                store.write(runs.get(i), hashes.get(i));
             }
         }
     }
@@ -54,7 +54,7 @@ final class ServerView {
     final TransferRules transfers;
     final SnapshotRules snapshots;
     final CatchUpRules catchUp = new CatchUpRules(this);
-    final PendingAcknowledgements claims = new PendingAcknowledgements();
+    final PendingAcknowledgements pendingAcknowledgements = new PendingAcknowledgements();
     final AcknowledgedTail acknowledged = new AcknowledgedTail(this);
     final MessageEffects effects = new MessageEffects();
     final ProgressRules progress;
@@ -70,17 +70,17 @@ final class ServerView {
     HardState state = HardState.INITIAL;
     RaftRole role = RaftRole.FOLLOWER;
     boolean isUp;
-    boolean hasLived;
+    boolean hasStarted;
     boolean keepsTombstone; // a new store inherits term and vote
     boolean isCorrupted; // its disk has lost an unknown amount of data
     // the end of its durable log at startup, including entries lost to corruption
-    LogPosition promised = LogPosition.ZERO;
+    LogPosition promisedEnd = LogPosition.ZERO;
     boolean mayCampaign; // it has a vote, or had one before its last Ready
     long campaignedTerm; // the last term in which it campaigned as a voter
     Membership initialMembership; // the membership in effect while its log has none
 
-    private @Nullable Membership agreedOfCore;
-    private @Nullable Membership agreedOfLog;
+    private @Nullable Membership checkedCoreMembership;
+    private @Nullable Membership checkedLogMembership;
     private @Nullable Electorate electorate; // of the membership in effect
 
     long term;
@@ -95,9 +95,9 @@ final class ServerView {
         this.config = config;
         this.committedLog = committedLog;
         this.initialMembership = initialMembership;
-        MembershipRows.Row known = new MembershipRows.Row(0, initialMembership);
-        log = new LogMirror(committedLog, known);
-        store = new StoreView(id, 0, committedLog, known);
+        MembershipRows.Row initial = new MembershipRows.Row(0, initialMembership);
+        log = new LogMirror(committedLog, initial);
+        store = new StoreView(id, 0, committedLog, initial);
         windows = new LeaderWindows(config, initialMembership);
         transfers = new TransferRules(
                 this, config.orElseGet(RaftConfig::defaults).electionTimeout().toNanos());
@@ -126,10 +126,10 @@ final class ServerView {
 
     /** Whether the core's membership was already checked against the log, and neither has changed since. */
     @SuppressWarnings("ReferenceEquality") // others are compared again
-    boolean hasAgreedOn(Membership ofCore, Membership ofLog) {
-        boolean same = agreedOfCore == ofCore && agreedOfLog == ofLog;
-        agreedOfCore = ofCore;
-        agreedOfLog = ofLog;
+    boolean isAlreadyChecked(Membership inCore, Membership inLog) {
+        boolean same = checkedCoreMembership == inCore && checkedLogMembership == inLog;
+        checkedCoreMembership = inCore;
+        checkedLogMembership = inLog;
         return same;
     }
 
@@ -167,17 +167,17 @@ final class ServerView {
         if (added.isEmpty() || config.isEmpty()) {
             return;
         }
-        long waiting = 0;
+        long unwrittenBytes = 0;
         for (Write write : writes) {
-            waiting = write.install.isPresent()
+            unwrittenBytes = write.install.isPresent()
                     ? 0
-                    : waiting; // entries before an installed snapshot are no longer in memory
-            waiting += bytesOf(write.runs);
+                    : unwrittenBytes; // entries before an installed snapshot are no longer in memory
+            unwrittenBytes += bytesOf(write.runs);
         }
         RaftConfig limits = config.get();
-        long most = 2 * limits.logCacheBytes() + 2L * limits.maxBatchBytes() + OVERHEAD_BYTES;
-        if (waiting > most) {
-            throw new Violation("A3", id + " takes " + added + " while " + waiting + " bytes wait for its disk");
+        long maxBytes = 2 * limits.logCacheBytes() + 2L * limits.maxBatchBytes() + OVERHEAD_BYTES;
+        if (unwrittenBytes > maxBytes) {
+            throw new Violation("A3", id + " takes " + added + " while " + unwrittenBytes + " bytes wait for its disk");
         }
     }
 
@@ -217,23 +217,23 @@ final class ServerView {
 
     /** The store with this id, lost or not; the present one if the id is 0; null if there never was such a store. */
     @Nullable
-    StoreView storeKnownAs(long storeId) {
+    StoreView storeWithId(long storeId) {
         return storeId == 0 || storeId == store.id ? store : lostStores.get(storeId);
     }
 
     /** Records a restart with a new store, which has none of the previous store's obligations. */
-    void beginStore(long storeId) {
-        if (hasLived) {
+    void replaceStore(long storeId) {
+        if (hasStarted) {
             lostStores.put(store.id, store);
         }
-        MembershipRows.Row known = new MembershipRows.Row(0, initialMembership);
-        store = new StoreView(id, storeId, committedLog, known);
+        MembershipRows.Row initial = new MembershipRows.Row(0, initialMembership);
+        store = new StoreView(id, storeId, committedLog, initial);
         ledTerm = 0;
         campaignedTerm = 0;
     }
 
     /** Discards the volatile state, because the process has ended. */
-    void end() {
+    void onStopped() {
         isUp = false;
         elections = Optional.empty();
         reads.ifPresent(ReadRules::end);
@@ -241,7 +241,7 @@ final class ServerView {
         commitIndexAtRequest.clear();
         windows.clear();
         transfers.clear();
-        claims.clear();
+        pendingAcknowledgements.clear();
         effects.clear();
         role = RaftRole.FOLLOWER;
         commitIndex = 0;

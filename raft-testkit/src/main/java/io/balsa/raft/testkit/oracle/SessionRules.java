@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     /** The library level from which results are reclaimed and sessions are bound to their history. */
-    private static final int LEVEL = 3;
+    private static final int RECLAIMING_LEVEL = 3;
 
     /** No simulated log reaches this index. */
     private static final long BEYOND_ANY_INDEX = 1L << 40;
@@ -37,16 +37,16 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     /** An executed command, and its result unless that was dropped. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Run(ByteBuffer command, long index, long term, byte @Nullable [] result) {
+    private record Execution(ByteBuffer command, long index, long term, byte @Nullable [] result) {
         int bytes() {
             return result == null ? 0 : result.length;
         }
 
-        Run withoutBytes() {
-            return bytes() == 0 ? this : new Run(command, index, term, null);
+        Execution withoutResult() {
+            return bytes() == 0 ? this : new Execution(command, index, term, null);
         }
 
-        SessionAnswer repetition() {
+        SessionAnswer duplicateAnswer() {
             return result == null
                     ? new SessionAnswer.ResultDropped(index, term)
                     : new SessionAnswer.Executed(index, term, true, result);
@@ -54,37 +54,37 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     }
 
     /** A session that was opened. */
-    private static final class Open {
+    private static final class Session {
         private final long expiryEntries;
-        private final NavigableMap<Long, Run> runs = new TreeMap<>();
+        private final NavigableMap<Long, Execution> executions = new TreeMap<>();
         private long lastUsed;
         private long acknowledgedUpTo;
 
-        Open(long expiryEntries, long index) {
+        Session(long expiryEntries, long index) {
             this.expiryEntries = expiryEntries;
             lastUsed = index;
         }
 
         void forgetUpTo(long sequence) {
             acknowledgedUpTo = Math.max(acknowledgedUpTo, sequence);
-            runs.headMap(acknowledgedUpTo, true).clear();
+            executions.headMap(acknowledgedUpTo, true).clear();
         }
 
         long bytes() {
-            return runs.values().stream().mapToLong(Run::bytes).sum();
+            return executions.values().stream().mapToLong(Execution::bytes).sum();
         }
     }
 
-    private final Map<Long, Open> sessions = new LinkedHashMap<>(); // by id, the least recently used first
+    private final Map<Long, Session> sessions = new LinkedHashMap<>(); // by id, the least recently used first
     private final Map<Long, Integer> firstLevels = new TreeMap<>(); // by the term of the first entry
     private final NavigableMap<Long, Entry> entries = new TreeMap<>(); // by index, for a fork to replay
-    private final Set<Long> ids = new HashSet<>(); // of this history and its ancestors; never iterated
-    private final NavigableSet<Long> forks = new TreeSet<>(); // the indexes of forced memberships
+    private final Set<Long> usedIds = new HashSet<>(); // of this history and its ancestors; never iterated
+    private final NavigableSet<Long> restoreIndexes = new TreeSet<>(); // the indexes of forced memberships
     private SessionLimits limits = SessionLimits.STANDARD;
     private int level = 1;
     private long index; // of the last entry checked
     private long term;
-    private byte[] answered = new byte[0];
+    private byte[] actualAnswer = new byte[0];
 
     void limitTo(SessionLimits smaller) {
         limits = smaller;
@@ -104,14 +104,14 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     }
 
     /** Takes over another history up to this index, as a restore does. The next entry is a forced membership. */
-    void beginWith(SessionRules other, long firstTerm, long last) {
+    void copyPrefixOf(SessionRules other, long firstTerm, long last) {
         limits = other.limits;
         firstLevels.putAll(other.firstLevels);
         onFirstEntryCommitted(firstTerm);
-        forks.addAll(other.forks.headSet(last, true));
+        restoreIndexes.addAll(other.restoreIndexes.headSet(last, true));
         other.entries.headMap(last, true).forEach((at, entry) -> onApplied(entry.run, at, entry.answer));
-        ids.addAll(other.ids);
-        forks.add(last + 1);
+        usedIds.addAll(other.usedIds);
+        restoreIndexes.add(last + 1);
     }
 
     /** Checks the result that a server returned for this entry. */
@@ -120,7 +120,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
             return;
         }
         entries.put(at, new Entry(run, answer));
-        if (level >= LEVEL && !forks.subSet(index, at).isEmpty()) {
+        if (level >= RECLAIMING_LEVEL && !restoreIndexes.subSet(index, at).isEmpty()) {
             sessions.clear();
         }
         index = at;
@@ -130,7 +130,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         }
         sessions.values().removeIf(session -> index - session.lastUsed > session.expiryEntries);
         term = run.term();
-        answered = answer;
+        actualAnswer = answer;
         SessionRequest request = SessionRequest.decode(run.payload(at)); // no node proposes anything else
         byte[] expected = request.dispatch(this).encode();
         if (!Arrays.equals(expected, answer)) {
@@ -146,18 +146,18 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         if (sessions.size() == limits.maxSessions()) {
             sessions.remove(sessions.keySet().iterator().next());
         }
-        long id = level >= LEVEL ? requireUnusedId() : index;
-        ids.add(id);
-        sessions.put(id, new Open(request.expiryEntries(), index));
+        long id = level >= RECLAIMING_LEVEL ? requireUnusedId() : index;
+        usedIds.add(id);
+        sessions.put(id, new Session(request.expiryEntries(), index));
         return new SessionAnswer.Opened(id);
     }
 
     /** Any id is valid that no earlier history can have issued, at any level. */
     private long requireUnusedId() {
-        SessionAnswer answer = SessionAnswer.decode(answered);
+        SessionAnswer answer = SessionAnswer.decode(actualAnswer);
         if (answer instanceof SessionAnswer.Opened opened
                 && opened.session() >= BEYOND_ANY_INDEX
-                && !ids.contains(opened.session())) {
+                && !usedIds.contains(opened.session())) {
             return opened.session();
         }
         throw new Violation("R4", "entry " + index + " must open a session with an unused id, but returns " + answer);
@@ -165,13 +165,13 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     @Override
     public SessionAnswer onKeepAlive(SessionRequest.KeepAlive request) {
-        Open session = use(request.session(), request.acknowledgedUpTo());
+        Session session = touch(request.session(), request.acknowledgedUpTo());
         return session == null ? refused(SessionRefusal.SESSION_EXPIRED) : new SessionAnswer.KeptAlive();
     }
 
     @Override
     public SessionAnswer onClose(SessionRequest.Close request) {
-        Open session = use(request.session(), 0);
+        Session session = touch(request.session(), 0);
         sessions.remove(request.session());
         return session == null ? refused(SessionRefusal.SESSION_EXPIRED) : new SessionAnswer.Closed();
     }
@@ -181,61 +181,62 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
      */
     @Override
     public SessionAnswer onCommand(SessionRequest.Command request) {
-        Open session = use(request.session(), request.acknowledgedUpTo());
+        Session session = touch(request.session(), request.acknowledgedUpTo());
         if (session == null) {
             return refused(SessionRefusal.SESSION_EXPIRED);
         }
         if (request.sequence() <= session.acknowledgedUpTo) {
             return refused(SessionRefusal.ALREADY_ACKNOWLEDGED);
         }
-        Run first = session.runs.get(request.sequence());
+        Execution first = session.executions.get(request.sequence());
         if (first != null) {
             return first.command.equals(request.command())
-                    ? first.repetition()
+                    ? first.duplicateAnswer()
                     : refused(SessionRefusal.SEQUENCE_REUSED);
         }
         if (request.sequence() - session.acknowledgedUpTo > limits.maxUnacknowledged() || !admitsResult(session)) {
             return refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED);
         }
-        byte[] result = SessionAnswer.decode(answered) instanceof SessionAnswer.Executed executed
+        byte[] result = SessionAnswer.decode(actualAnswer) instanceof SessionAnswer.Executed executed
                 ? executed.result() // the state machines' results are checked elsewhere
                 : new byte[0];
-        Run run = new Run(copy(request.command()), index, term, result);
-        session.runs.put(request.sequence(), admitsBytes(session, result.length) ? run : run.withoutBytes());
+        Execution execution = new Execution(copy(request.command()), index, term, result);
+        session.executions.put(
+                request.sequence(), admitsBytes(session, result.length) ? execution : execution.withoutResult());
         return new SessionAnswer.Executed(index, term, false, result);
     }
 
-    private boolean admitsResult(Open requester) {
-        return fits(requester, session -> session.runs.size(), limits.maxUnacknowledgedInAll() - 1, idle -> {
-            if (!idle.runs.isEmpty()) {
-                idle.forgetUpTo(idle.runs.lastKey());
+    private boolean admitsResult(Session requester) {
+        return fits(requester, session -> session.executions.size(), limits.maxUnacknowledgedInAll() - 1, idle -> {
+            if (!idle.executions.isEmpty()) {
+                idle.forgetUpTo(idle.executions.lastKey());
             }
         });
     }
 
-    private boolean admitsBytes(Open requester, int bytes) {
+    private boolean admitsBytes(Session requester, int bytes) {
         return requester.bytes() + bytes <= limits.maxResultBytes()
                 && fits(
                         requester,
-                        Open::bytes,
+                        Session::bytes,
                         limits.maxResultBytesInAll() - bytes,
-                        idle -> idle.runs.replaceAll((sequence, run) -> run.withoutBytes()));
+                        idle -> idle.executions.replaceAll((sequence, execution) -> execution.withoutResult()));
     }
 
     /** Whether all sessions together use at most that much. From level 3, the others give theirs up in order of use until they do. */
-    private boolean fits(Open requester, ToLongFunction<Open> use, long most, Consumer<Open> giveUp) {
-        long total = sessions.values().stream().mapToLong(use).sum();
-        for (Open session : sessions.values()) {
-            if (total > most && level >= LEVEL && !session.equals(requester)) {
-                total -= use.applyAsLong(session);
-                giveUp.accept(session);
+    private boolean fits(Session requester, ToLongFunction<Session> usage, long limit, Consumer<Session> reclaim) {
+        long total = sessions.values().stream().mapToLong(usage).sum();
+        for (Session session : sessions.values()) {
+            if (total > limit && level >= RECLAIMING_LEVEL && !session.equals(requester)) {
+                total -= usage.applyAsLong(session);
+                reclaim.accept(session);
             }
         }
-        return total <= most;
+        return total <= limit;
     }
 
-    private @Nullable Open use(long id, long acknowledgedUpTo) {
-        Open session = sessions.remove(id);
+    private @Nullable Session touch(long id, long acknowledgedUpTo) {
+        Session session = sessions.remove(id);
         if (session != null) {
             sessions.put(id, session);
             session.lastUsed = index;

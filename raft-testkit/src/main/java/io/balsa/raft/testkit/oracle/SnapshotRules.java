@@ -14,8 +14,8 @@ final class SnapshotRules {
 
     private final ServerView view;
     private final CommittedLog committedLog;
-    private Optional<Long> captured = Optional.empty(); // the applied index at the last capture
-    private long notified; // the core has been notified of snapshots up to this index
+    private Optional<Long> capturedIndex = Optional.empty(); // the applied index at the last capture
+    private long notifiedIndex; // the core has been notified of snapshots up to this index
     private long baseIndex;
 
     SnapshotRules(ServerView view, CommittedLog committedLog) {
@@ -24,15 +24,15 @@ final class SnapshotRules {
     }
 
     /** The server starts with a log that begins after this index. */
-    void begin(long base) {
+    void onStart(long base) {
         baseIndex = base;
-        notified = view.store().covered();
-        captured = Optional.empty();
+        notifiedIndex = view.store().snapshotIndex();
+        capturedIndex = Optional.empty();
     }
 
     /** The state machine is captured as it is now. */
     void onCaptured() {
-        captured = Optional.of(view.applied);
+        capturedIndex = Optional.of(view.applied);
     }
 
     /**
@@ -41,12 +41,12 @@ final class SnapshotRules {
      */
     void onTaken(SnapshotInfo snapshot) {
         committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");
-        long appliedAtCapture = captured.orElse(-1L);
-        boolean isOfCaptured = appliedAtCapture >= 0
+        long appliedAtCapture = capturedIndex.orElse(-1L);
+        boolean matchesCapture = appliedAtCapture >= 0
                 && snapshot.index() <= view.commitIndex
                 && committedLog.lastCommandUpTo(Math.max(appliedAtCapture, snapshot.index()))
                         <= Math.min(appliedAtCapture, snapshot.index());
-        if (!isOfCaptured) {
+        if (!matchesCapture) {
             throw new Violation(
                     "S5",
                     view.id + " has taken a " + snapshot + " when it had applied " + appliedAtCapture
@@ -64,7 +64,7 @@ final class SnapshotRules {
     /** The state machine must match the snapshot (S5), and never moves backwards (D1). */
     void onRestored(SnapshotInfo snapshot) {
         committedLog.requireSnapshot(snapshot, "a snapshot from which " + view.id + " is restored");
-        if (snapshot.index() > view.store().covered() || snapshot.index() > view.commitIndex) {
+        if (snapshot.index() > view.store().snapshotIndex() || snapshot.index() > view.commitIndex) {
             throw new Violation(
                     "S5",
                     view.id + " is restored from a " + snapshot + ", but its disk has "
@@ -85,41 +85,44 @@ final class SnapshotRules {
     }
 
     private void onNotified(SnapshotInfo snapshot) {
-        if (snapshot.index() > view.store().covered()) {
+        if (snapshot.index() > view.store().snapshotIndex()) {
             throw new Violation("D3", view.id + " relies on a " + snapshot + ", which is not on its disk");
         }
-        notified = Math.max(notified, snapshot.index());
+        notifiedIndex = Math.max(notifiedIndex, snapshot.index());
     }
 
     /**
      * A snapshot replaces the log up to its last index, or the whole log, before the entries of the same Ready are
      * appended.
      */
-    void install(Ready ready, boolean stillLeads) {
+    void install(Ready ready, boolean staysLeader) {
         if (ready.snapshots().install().isEmpty()) {
             return;
         }
         SnapshotInfo snapshot = ready.snapshots().install().get();
-        if (snapshot.index() > view.store().covered()) {
+        if (snapshot.index() > view.store().snapshotIndex()) {
             throw new Violation("D3", view.id + " installs a " + snapshot + ", which is not on its disk");
         }
         if (snapshot.index() <= Math.max(view.commitIndex, view.applied)) {
             throw new Violation(
                     "D5", view.id + " installs a " + snapshot + " where " + view.commitIndex + " is committed");
         }
-        if (stillLeads) {
+        if (staysLeader) {
             throw new Violation("S2", view.id + " leads and replaces its log by a " + snapshot);
         }
         if (!view.log.hasCommitted(snapshot.index())) {
-            view.log.beginAfter(snapshot.index(), MembershipRows.Row.of(snapshot));
+            view.log.resetToSnapshot(snapshot.index(), MembershipRows.Row.of(snapshot));
         }
     }
 
     /** Compacted entries must be covered by a snapshot (D6), and must not reappear (D1). */
     void onReady(Ready ready, long base) {
-        long covered = view.store().covered();
+        long covered = view.store().snapshotIndex();
         long dropped = ready.snapshots().compactTo();
-        if (dropped > covered || base > covered || dropped > ready.commitIndex() || notified > ready.commitIndex()) {
+        if (dropped > covered
+                || base > covered
+                || dropped > ready.commitIndex()
+                || notifiedIndex > ready.commitIndex()) {
             throw new Violation(
                     "D6",
                     view.id + " drops entries up to " + dropped + ", so that its log begins after " + base
@@ -129,6 +132,6 @@ final class SnapshotRules {
             throw new Violation("D1", view.id + " has dropped entries up to " + baseIndex + " and has them again");
         }
         baseIndex = base;
-        view.store().mayDrop(dropped);
+        view.store().allowCompaction(dropped);
     }
 }

@@ -21,36 +21,41 @@ final class StartRules {
 
     private final ServerView view;
     private final CommittedLog committedLog;
-    private final KnownEntries known;
+    private final KnownEntries knownEntries;
     private final HardState state;
     private final LogPosition base;
     private final Optional<SnapshotInfo> snapshot;
     private final long storeId;
-    private final LogPosition promised;
-    private final LogMirror found;
+    private final LogPosition promisedEnd;
+    private final LogMirror recoveredLog;
 
     StartRules(
-            ServerView view, CommittedLog committedLog, KnownEntries known, StoredState stored, List<EntryRun> runs) {
+            ServerView view,
+            CommittedLog committedLog,
+            KnownEntries knownEntries,
+            StoredState stored,
+            List<EntryRun> runs) {
         this.view = view;
         this.committedLog = committedLog;
-        this.known = known;
+        this.knownEntries = knownEntries;
         state = stored.hardState();
         base = stored.base();
         snapshot = stored.snapshot();
         storeId = stored.identity().storeId();
-        promised = stored.promised();
+        promisedEnd = stored.promised();
         requireCommitted();
         MembershipRows.Row initialMembership = new MembershipRows.Row(0, stored.initialMembership());
-        found = new LogMirror(committedLog, initialMembership);
-        found.beginAfter(base.index(), snapshot.map(MembershipRows.Row::of).orElse(initialMembership));
+        recoveredLog = new LogMirror(committedLog, initialMembership);
+        recoveredLog.resetToSnapshot(
+                base.index(), snapshot.map(MembershipRows.Row::of).orElse(initialMembership));
         for (EntryRun run : runs) {
-            found.append(run, EntryHashes.of(run));
+            recoveredLog.append(run, EntryHashes.of(run));
         }
     }
 
     private void requireCommitted() {
         snapshot.ifPresent(info -> committedLog.requireSnapshot(info, "the snapshot that " + view.id + " has found"));
-        if (base.index() > covered() || base.term() != committedLog.termAt(base.index())) {
+        if (base.index() > snapshotIndex() || base.term() != committedLog.termAt(base.index())) {
             throw new Violation(
                     "D6",
                     view.id + " has found a log that begins after " + base
@@ -58,54 +63,56 @@ final class StartRules {
         }
     }
 
-    private long covered() {
+    private long snapshotIndex() {
         return snapshot.map(SnapshotInfo::index).orElse(0L);
     }
 
     /** Checks the recovered state and initializes the server's view with it. */
     void start() {
-        view.end();
-        if (!view.hasLived || view.store().id != storeId) {
-            checkNew();
-            view.beginStore(storeId);
+        view.onStopped();
+        if (!view.hasStarted || view.store().id != storeId) {
+            checkNewStore();
+            view.replaceStore(storeId);
         } else {
-            checkState();
+            checkHardState();
             checkSnapshot();
             checkLog();
         }
-        if (found.lastTerm() > state.currentTerm() && found.last() > covered()) {
-            throw new Violation("D6", view.id + " restarts in " + state + " with an entry of term " + found.lastTerm());
+        if (recoveredLog.lastTerm() > state.currentTerm() && recoveredLog.last() > snapshotIndex()) {
+            throw new Violation(
+                    "D6", view.id + " restarts in " + state + " with an entry of term " + recoveredLog.lastTerm());
         }
-        if (!found.hasCommitted(covered())) {
+        if (!recoveredLog.hasCommitted(snapshotIndex())) {
             throw new Violation("D6", view.id + " restarts with a log that is not that of " + snapshot);
         }
         view.writes.clear();
-        view.store().reopened(state, found, snapshot);
-        view.promised = promised;
+        view.store().onReopened(state, recoveredLog, snapshot);
+        view.promisedEnd = promisedEnd;
         view.state = state;
         view.term = state.currentTerm();
-        view.log.copyFrom(found);
-        view.commitIndex = covered();
+        view.log.copyFrom(recoveredLog);
+        view.commitIndex = snapshotIndex();
         view.isCorrupted = false;
-        view.snapshots.begin(base.index());
+        view.snapshots.onStart(base.index());
         view.mayCampaign = view.hasVote();
         view.isUp = true;
-        view.hasLived = true;
+        view.hasStarted = true;
     }
 
-    private void checkNew() {
+    private void checkNewStore() {
         if (view.keepsTombstone) {
-            checkState();
+            checkHardState();
         }
-        boolean isNew = found.last() == covered()
+        boolean isNew = recoveredLog.last() == snapshotIndex()
                 && (view.keepsTombstone || state.votedFor().isEmpty());
-        if (view.hasLived && !isNew) {
+        if (view.hasStarted && !isNew) {
             throw new Violation(
-                    "D7", view.id + " restarts with a new store, in " + state + " with " + found.last() + " entries");
+                    "D7",
+                    view.id + " restarts with a new store, in " + state + " with " + recoveredLog.last() + " entries");
         }
     }
 
-    private void checkState() {
+    private void checkHardState() {
         HardState before = view.store().state();
         if (state.currentTerm() < before.currentTerm()) {
             throw new Violation("D1", view.id + " forgot term " + before.currentTerm() + " and restarts in " + state);
@@ -114,25 +121,26 @@ final class StartRules {
         if (sameTerm && before.votedFor().isPresent() && !state.votedFor().equals(before.votedFor())) {
             throw new Violation("D2", view.id + " had " + before + " on its disk and restarts in " + state);
         }
-        boolean known = state.equals(before) || isOfSnapshot();
+        boolean wasWritten = state.equals(before) || hasAdoptedSnapshotTerm();
         for (ServerView.Write write : view.writes) {
-            known |= write.hardState().isPresent() && write.hardState().get().equals(state);
+            wasWritten |=
+                    write.hardState().isPresent() && write.hardState().get().equals(state);
         }
-        if (!known) {
+        if (!wasWritten) {
             throw new Violation("D7", view.id + " restarts in " + state + ", which it never wrote");
         }
     }
 
     /** A store that drops its log for a snapshot of a later term adopts that term. */
-    private boolean isOfSnapshot() {
+    private boolean hasAdoptedSnapshotTerm() {
         return snapshot.isPresent()
                 && state.currentTerm() == snapshot.get().last().term()
                 && state.votedFor().isEmpty();
     }
 
     private void checkSnapshot() {
-        long before = view.store().covered();
-        if (covered() < before && !view.isCorrupted) {
+        long before = view.store().snapshotIndex();
+        if (snapshotIndex() < before && !view.isCorrupted) {
             throw new Violation("D1", view.id + " had a snapshot of " + before + " and restarts with " + snapshot);
         }
     }
@@ -140,11 +148,11 @@ final class StartRules {
     private void checkLog() {
         StoreView store = view.store();
         if (view.writes.stream().anyMatch(ServerView.Write::endsRepair)
-                && !promised.equals(store.promisedWith(found))) {
+                && !promisedEnd.equals(store.promisedEndWith(recoveredLog))) {
             store.finishRepair();
         }
         long synced = store.log.last();
-        boolean acknowledgedIsThere = store.hasAcknowledged(found);
+        boolean keepsAcknowledged = store.hasAcknowledged(recoveredLog);
         if (matchesRecovered(store.log)) {
             return;
         }
@@ -157,64 +165,66 @@ final class StartRules {
                 }
             }
             for (int i = 0; i < write.runs().size(); i++) {
-                store.hold(write.runs().get(i), write.hashes().get(i));
+                store.write(write.runs().get(i), write.hashes().get(i));
                 if (matchesRecovered(store.log)) {
                     return;
                 }
             }
         }
-        if (!acknowledgedIsThere) {
+        if (!keepsAcknowledged) {
             throw new Violation(
                     "D4",
-                    view.id + " lost acknowledged entries; it restarts with " + found.last() + " and promises "
-                            + promised);
+                    view.id + " lost acknowledged entries; it restarts with " + recoveredLog.last() + " and promises "
+                            + promisedEnd);
         }
         throw new Violation(
                 "D7",
-                view.id + " had synced entries up to " + synced + " and restarts with " + found.last()
+                view.id + " had synced entries up to " + synced + " and restarts with " + recoveredLog.last()
                         + ", which neither later writes nor corruption explain; it promises "
-                        + promised);
+                        + promisedEnd);
     }
 
     /**
      * Whether the recovered state is consistent with this earlier log, allowing for corruption. The store then still
      * counts for the lost entries until it is repaired.
      */
-    private boolean matchesRecovered(LogMirror held) {
+    private boolean matchesRecovered(LogMirror earlierLog) {
         StoreView store = view.store();
         if (view.isCorrupted) {
-            boolean isLeft = matchesOlderVersion(held);
-            if (isLeft && isUnderRepair()) {
-                store.damaged(promised, held);
+            boolean matches = matchesOlderVersion(earlierLog);
+            if (matches && isUnderRepair()) {
+                store.onCorrupted(promisedEnd, earlierLog);
             }
-            return isLeft;
+            return matches;
         }
-        return promised.equals(store.promisedWith(found)) && isWhole(held);
+        return promisedEnd.equals(store.promisedEndWith(recoveredLog)) && matchesWithoutLoss(earlierLog);
     }
 
     private boolean isUnderRepair() {
-        return !found.position().isAtLeastAsUpToDateAs(promised);
+        return !recoveredLog.position().isAtLeastAsUpToDateAs(promisedEnd);
     }
 
     /**
      * Whether the recovered log is an older version of this one: entries before the corruption may have been
      * overwritten by records after it. The server did once hold that log, and a leader will overwrite it again.
      */
-    private boolean matchesOlderVersion(LogMirror held) {
-        boolean logIsEmpty = found.last() == covered() && base.index() == covered();
-        boolean beginning = known.has(found.last(), found.lastTerm(), found.hashAt(found.last()));
+    private boolean matchesOlderVersion(LogMirror earlierLog) {
+        boolean logIsEmpty = recoveredLog.last() == snapshotIndex() && base.index() == snapshotIndex();
+        boolean isKnownLog = knownEntries.has(
+                recoveredLog.last(), recoveredLog.lastTerm(), recoveredLog.hashAt(recoveredLog.last()));
         return (logIsEmpty
-                        || (beginning
-                                && (base.index() <= covered() || view.store().mayBeginAfter(base.index()))))
-                && promised.isAtLeastAsUpToDateAs(held.position())
-                && promised.isAtLeastAsUpToDateAs(view.store().promisedWith(found));
+                        || (isKnownLog
+                                && (base.index() <= snapshotIndex()
+                                        || view.store().mayBeginAfter(base.index()))))
+                && promisedEnd.isAtLeastAsUpToDateAs(earlierLog.position())
+                && promisedEnd.isAtLeastAsUpToDateAs(view.store().promisedEndWith(recoveredLog));
     }
 
-    private boolean isWhole(LogMirror held) {
-        if (!held.hasCommitted(covered())) {
-            return found.last() == covered() && base.index() == covered();
+    private boolean matchesWithoutLoss(LogMirror earlierLog) {
+        if (!earlierLog.hasCommitted(snapshotIndex())) {
+            return recoveredLog.last() == snapshotIndex() && base.index() == snapshotIndex();
         }
-        if (!held.isSameAs(found)) {
+        if (!earlierLog.isSameAs(recoveredLog)) {
             return false;
         }
         if (!view.store().mayBeginAfter(base.index())) {

@@ -30,21 +30,21 @@ final class StoreView {
     private final Map<Long, NodeId> votes = new HashMap<>(); // by term; never iterated
     private HardState state = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
-    private long droppable; // the storage may compact up to this index
+    private long compactableIndex; // the storage may compact up to this index
     private long acknowledged; // the last index acknowledged to a leader
     private long acknowledgedHash;
     // the end of the log before the corruption, which the store remembers
-    private LogPosition promised = LogPosition.ZERO;
+    private LogPosition promisedEnd = LogPosition.ZERO;
     // the logs held before the corruption, until the repair ends
-    private final List<LogMirror> lost = new ArrayList<>();
+    private final List<LogMirror> logsBeforeCorruption = new ArrayList<>();
     private boolean underRepair;
 
     /** An empty store of a server that knows this membership. */
-    StoreView(NodeId server, long id, CommittedLog committedLog, MembershipRows.Row known) {
+    StoreView(NodeId server, long id, CommittedLog committedLog, MembershipRows.Row initial) {
         this.server = server;
         this.id = id;
         this.committedLog = committedLog;
-        log = new LogMirror(committedLog, known);
+        log = new LogMirror(committedLog, initial);
     }
 
     HardState state() {
@@ -63,26 +63,26 @@ final class StoreView {
     }
 
     /** Where the newest snapshot ends; 0 if there is none. */
-    long covered() {
+    long snapshotIndex() {
         return snapshot.isPresent() ? snapshot.get().index() : 0;
     }
 
     /** Whether the log survives a restart. It is dropped if it ends before the snapshot or conflicts with it. */
     private boolean isLogKept() {
-        return snapshot.isEmpty() || log.hasCommitted(covered());
+        return snapshot.isEmpty() || log.hasCommitted(snapshotIndex());
     }
 
     long last() {
-        return isLogKept() ? log.last() : covered();
+        return isLogKept() ? log.last() : snapshotIndex();
     }
 
     long lastTerm() {
-        return isLogKept() ? log.lastTerm() : committedLog.termAt(covered());
+        return isLogKept() ? log.lastTerm() : committedLog.termAt(snapshotIndex());
     }
 
     /** The hash of all entries up to this index, which is not above the last one. */
     long hashAt(long index) {
-        return index <= covered() ? committedLog.hashAt(index) : log.hashAt(index);
+        return index <= snapshotIndex() ? committedLog.hashAt(index) : log.hashAt(index);
     }
 
     boolean holds(long index, long hash) {
@@ -94,7 +94,9 @@ final class StoreView {
      * under repair.
      */
     boolean countsFor(long index, long hash) {
-        return holds(index, hash) || (!lost.isEmpty() && lost.stream().anyMatch(log -> log.has(index, hash)));
+        return holds(index, hash)
+                || (!logsBeforeCorruption.isEmpty()
+                        && logsBeforeCorruption.stream().anyMatch(log -> log.has(index, hash)));
     }
 
     /** Whether the entry was written, even if a snapshot that has not been reported yet replaces it. */
@@ -109,13 +111,13 @@ final class StoreView {
     // --- losses ---
 
     /** Records that corruption destroyed the entries after the current end of the log. */
-    void damaged(LogPosition upTo, LogMirror held) {
-        promised = upTo;
+    void onCorrupted(LogPosition formerEnd, LogMirror formerLog) {
+        promisedEnd = formerEnd;
         LogMirror copy = new LogMirror(
                 committedLog,
-                new MembershipRows.Row(0, held.memberships().latest().membership()));
-        copy.copyFrom(held);
-        lost.add(copy);
+                new MembershipRows.Row(0, formerLog.memberships().latest().membership()));
+        copy.copyFrom(formerLog);
+        logsBeforeCorruption.add(copy);
         underRepair = true;
     }
 
@@ -125,30 +127,30 @@ final class StoreView {
     }
 
     /** The position that the store must report as its current or former end, if it is opened with this log. */
-    LogPosition promisedWith(LogMirror found) {
-        LogPosition there = found.position();
-        return there.isAtLeastAsUpToDateAs(promised) ? there : promised;
+    LogPosition promisedEndWith(LogMirror recoveredLog) {
+        LogPosition currentEnd = recoveredLog.position();
+        return currentEnd.isAtLeastAsUpToDateAs(promisedEnd) ? currentEnd : promisedEnd;
     }
 
     /** The server ends a repair of unknown extent. The oracle knows the extent, and the durable log must reach it. */
     void finishRepair() {
         LogPosition last = new LogPosition(last(), lastTerm());
-        for (LogMirror before : lost) {
+        for (LogMirror before : logsBeforeCorruption) {
             if (!last.isAtLeastAsUpToDateAs(before.position())) {
                 throw new Violation(
                         "D4",
                         server + " ends its repair at " + last + ", but its log had reached " + before.position());
             }
         }
-        promised = LogPosition.ZERO;
+        promisedEnd = LogPosition.ZERO;
         endRepairIfComplete();
     }
 
     private void endRepairIfComplete() {
-        if (!underRepair || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promised)) {
+        if (!underRepair || !new LogPosition(last(), lastTerm()).isAtLeastAsUpToDateAs(promisedEnd)) {
             return;
         }
-        for (LogMirror before : lost) {
+        for (LogMirror before : logsBeforeCorruption) {
             long common = Math.min(before.last(), committedLog.size());
             while (!before.hasCommitted(common)) {
                 common--;
@@ -160,14 +162,14 @@ final class StoreView {
                                 + " committed entries that it had before the corruption");
             }
         }
-        lost.clear();
+        logsBeforeCorruption.clear();
         underRepair = false;
     }
 
     // --- writes ---
 
     /** Term and vote are durable. */
-    void hold(HardState next) {
+    void write(HardState next) {
         if (next.currentTerm() < state.currentTerm()) {
             throw new Violation("D1", server + " goes back from " + state + " to " + next + " on its disk");
         }
@@ -185,7 +187,7 @@ final class StoreView {
     /**
      * Records durable entries. A later leader has overruled those that they replace, so their acknowledgements lapse.
      */
-    void hold(EntryRun run, long[] hashes) {
+    void write(EntryRun run, long[] hashes) {
         log.append(run, hashes);
         forgetAcknowledged(run.firstIndex() - 1);
         endRepairIfComplete();
@@ -193,9 +195,9 @@ final class StoreView {
 
     /** Records that a snapshot has durably replaced the log up to its last index. */
     void install(SnapshotInfo installed) {
-        mayDrop(installed.index());
+        allowCompaction(installed.index());
         if (!log.hasCommitted(installed.index())) {
-            log.beginAfter(installed.index(), MembershipRows.Row.of(installed));
+            log.resetToSnapshot(installed.index(), MembershipRows.Row.of(installed));
             forgetAcknowledged(installed.index());
             endRepairIfComplete();
         }
@@ -210,14 +212,14 @@ final class StoreView {
 
     /** A snapshot is durable. */
     void publish(SnapshotInfo published) {
-        if (published.index() > covered()) {
+        if (published.index() > snapshotIndex()) {
             snapshot = Optional.of(published);
         }
     }
 
     /** Allows compaction up to this index. */
-    void mayDrop(long index) {
-        droppable = Math.max(droppable, index);
+    void allowCompaction(long index) {
+        compactableIndex = Math.max(compactableIndex, index);
     }
 
     // --- acknowledgements and restarts ---
@@ -229,23 +231,23 @@ final class StoreView {
         }
     }
 
-    boolean hasAcknowledged(LogMirror found) {
-        return found.has(acknowledged, acknowledgedHash);
+    boolean hasAcknowledged(LogMirror recoveredLog) {
+        return recoveredLog.has(acknowledged, acknowledgedHash);
     }
 
     boolean mayBeginAfter(long index) {
-        return index <= droppable;
+        return index <= compactableIndex;
     }
 
     /** Resets the view to the state found on opening. */
-    void reopened(HardState foundState, LogMirror found, Optional<SnapshotInfo> foundSnapshot) {
-        hold(foundState);
-        log.copyFrom(found);
-        snapshot = foundSnapshot;
-        mayDrop(found.base());
-        forgetAcknowledged(covered());
+    void onReopened(HardState recoveredState, LogMirror recoveredLog, Optional<SnapshotInfo> recoveredSnapshot) {
+        write(recoveredState);
+        log.copyFrom(recoveredLog);
+        snapshot = recoveredSnapshot;
+        allowCompaction(recoveredLog.base());
+        forgetAcknowledged(snapshotIndex());
         endRepairIfComplete();
-        underRepair = !found.position().isAtLeastAsUpToDateAs(promised);
-        promised = underRepair ? promised : LogPosition.ZERO;
+        underRepair = !recoveredLog.position().isAtLeastAsUpToDateAs(promisedEnd);
+        promisedEnd = underRepair ? promisedEnd : LogPosition.ZERO;
     }
 }

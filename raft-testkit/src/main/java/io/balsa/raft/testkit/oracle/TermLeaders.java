@@ -26,14 +26,15 @@ final class TermLeaders {
     void onLeader(ServerView view, long term) {
         StoreView other = leaders.putIfAbsent(term, view.store());
         if (other != null && !other.equals(view.store())) {
-            boolean forgot = other.server.equals(view.id);
+            boolean isSameServer = other.server.equals(view.id);
             throw new Violation(
                     "S1",
-                    view.id + " leads term " + term + ", as " + (forgot ? "it did before" : other.server + " does"));
+                    view.id + " leads term " + term + ", as "
+                            + (isSameServer ? "it did before" : other.server + " does"));
         }
         if (!view.electorate().isElected(view.id, term)) {
             throw new Violation(
-                    view.electorate().brokenByElectionOf(view.id, term),
+                    view.electorate().violatedByElectionOf(view.id, term),
                     view.id + " leads term " + term + " without the votes of a quorum");
         }
         long committed = committedLog.committedBefore(term);

@@ -26,9 +26,9 @@ final class TransferRules {
     private static final class Pending {
         private final Optional<NodeId> target;
         private final long nanos;
-        private boolean answered; // the target, or any follower if none is named, has replied as able to serve
-        private boolean mayResume; // a follower was reported gone or unable
-        private boolean asked; // before the last Ready
+        private boolean isTargetReady; // the target, or any follower if none is named, has replied as able to serve
+        private boolean mayAcceptCommands; // a follower was reported gone or unable
+        private boolean hasSentTimeoutNow; // before the last Ready
 
         Pending(Optional<NodeId> target, long nanos) {
             this.target = target;
@@ -36,17 +36,17 @@ final class TransferRules {
         }
 
         void onReply(NodeId from, Readiness readiness) {
-            answered |= readiness.canServe() && target.orElse(from).equals(from);
-            mayResume |= readiness == Readiness.UNABLE;
+            isTargetReady |= readiness.canServe() && target.orElse(from).equals(from);
+            mayAcceptCommands |= readiness == Readiness.UNABLE;
         }
     }
 
     private final ServerView view;
     private final long timeoutNanos;
-    private final Map<Long, Pending> wanted = new TreeMap<>();
+    private final Map<Long, Pending> requests = new TreeMap<>();
     private long nowNanos;
-    private long handedOverTerm; // the last term in which it sent TimeoutNow
-    private long mustHave; // the last index that the target must have
+    private long timeoutNowTerm; // the last term in which it sent TimeoutNow
+    private long requiredIndex; // the last index that the target must have
 
     TransferRules(ServerView view, long timeoutNanos) {
         this.view = view;
@@ -54,82 +54,82 @@ final class TransferRules {
     }
 
     void clear() {
-        wanted.clear();
-        handedOverTerm = 0;
+        requests.clear();
+        timeoutNowTerm = 0;
     }
 
     /** Whether it is still leader and has a transfer request pending. */
-    boolean isUnderWay() {
-        return !wanted.isEmpty();
+    boolean isInProgress() {
+        return !requests.isEmpty();
     }
 
     /** Whether it has sent TimeoutNow in this term. */
-    boolean hasHandedOver(long term) {
-        return handedOverTerm == term;
+    boolean hasSentTimeoutNow(long term) {
+        return timeoutNowTerm == term;
     }
 
     void onStep(Input input) {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
         } else if (input instanceof Input.TransferRequested request) {
-            wanted.put(request.request(), new Pending(request.target(), nowNanos));
+            requests.put(request.request(), new Pending(request.target(), nowNanos));
         } else if (input instanceof Input.Received received && received.message() instanceof HeartbeatReply reply) {
-            wanted.values().forEach(pending -> pending.onReply(reply.from(), received.readiness()));
+            requests.values().forEach(pending -> pending.onReply(reply.from(), received.readiness()));
         } else if (input instanceof Input.PeerGone) {
-            wanted.values().forEach(pending -> pending.mayResume = true);
+            requests.values().forEach(pending -> pending.mayAcceptCommands = true);
         }
     }
 
     /** Checks a Ready. Its entries are already in the log, which ended at {@code lastBefore}. */
-    void onReady(Ready ready, boolean stillLeads, long lastBefore) {
-        boolean ended = false;
-        boolean leased = false;
-        boolean paused = false;
+    void onReady(Ready ready, boolean staysLeader, long lastBefore) {
+        boolean hasRequestEnded = false;
+        boolean hasServedLease = false;
+        boolean hasRefusedCommands = false;
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.ChangeRefused refused) {
-                ended |= wanted.remove(refused.request()) != null;
+                hasRequestEnded |= requests.remove(refused.request()) != null;
             } else if (notice instanceof Notice.TransferDone done) {
-                ended |= wanted.remove(done.request()) != null;
+                hasRequestEnded |= requests.remove(done.request()) != null;
             } else if (notice instanceof Notice.ProposalsRefused refused) {
-                paused |= refused.reason() == Notice.Refusal.TRANSFER_IN_PROGRESS;
+                hasRefusedCommands |= refused.reason() == Notice.Refusal.TRANSFER_IN_PROGRESS;
             } else {
-                leased |= notice instanceof Notice.LeaseReady;
+                hasServedLease |= notice instanceof Notice.LeaseReady;
             }
         }
-        if (stillLeads && !ended) {
-            for (Pending pending : wanted.values()) {
-                checkPause(pending, ready, paused);
+        if (staysLeader && !hasRequestEnded) {
+            for (Pending pending : requests.values()) {
+                checkPending(pending, ready, hasRefusedCommands);
             }
         }
-        if (leased && hasHandedOver(ready.term())) {
+        if (hasServedLease && hasSentTimeoutNow(ready.term())) {
             throw new Violation(
                     "R3", view.id + " holds a lease after starting a leadership transfer in term " + ready.term());
         }
         if (ready.role() != RaftRole.LEADER) {
-            wanted.clear();
+            requests.clear();
         }
         for (Message message : ready.messages()) {
             if (message instanceof TimeoutNow request) {
-                if (!ended) {
-                    wanted.values().forEach(pending -> pending.asked = pending.answered);
+                if (!hasRequestEnded) {
+                    requests.values().forEach(pending -> pending.hasSentTimeoutNow = pending.isTargetReady);
                 }
-                handedOverTerm = request.term();
-                mustHave = endOfCommands(request.term(), lastBefore);
+                timeoutNowTerm = request.term();
+                requiredIndex = endOfCommands(request.term(), lastBefore);
             }
         }
     }
 
     /** A failed transfer may be followed by a new search, during which commands are accepted again. */
-    private void checkPause(Pending pending, Ready ready, boolean paused) {
-        boolean votes = view.electorate().membership().voters().contains(view.id);
+    private void checkPending(Pending pending, Ready ready, boolean hasRefusedCommands) {
+        boolean isVoter = view.electorate().membership().voters().contains(view.id);
         boolean overdue = nowNanos - pending.nanos >= timeoutNanos;
-        if (!pending.answered && paused && votes) {
+        if (!pending.isTargetReady && hasRefusedCommands && isVoter) {
             throw new Violation("L2", view.id + " refuses commands for a transfer that no follower is ready for");
         }
-        if (!pending.answered && overdue) {
+        if (!pending.isTargetReady && overdue) {
             throw new Violation("L2", view.id + " does not give up a transfer that no follower is ready for");
         }
-        if (pending.asked && !pending.mayResume && !overdue) {
+        if (pending.hasSentTimeoutNow && !pending.mayAcceptCommands && !overdue) {
             requireNoCommands(ready);
         }
     }
@@ -158,11 +158,11 @@ final class TransferRules {
     /** Checks a TimeoutNow that is about to be sent. */
     void onSent(TimeoutNow request, ServerView target) {
         Electorate electorate = view.electorate();
-        boolean isFit = electorate.membership().voters().contains(target.id)
-                && (electorate.seatOf(target).holds(mustHave, view.log.hashAt(mustHave))
+        boolean isEligible = electorate.membership().voters().contains(target.id)
+                && (electorate.storeOf(target).holds(requiredIndex, view.log.hashAt(requiredIndex))
                         || target.store().term() > request.term());
-        if (!isFit) {
-            throw new Violation("L4", request + ", which is not a voter or lacks entries up to " + mustHave);
+        if (!isEligible) {
+            throw new Violation("L4", request + ", which is not a voter or lacks entries up to " + requiredIndex);
         }
     }
 }

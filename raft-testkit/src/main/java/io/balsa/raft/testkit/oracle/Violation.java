@@ -8,14 +8,14 @@ public class Violation extends RuntimeException {
     private final String invariant;
 
     /** Creates a violation of the named invariant. */
-    public Violation(String invariant, String what) {
-        super(invariant + ": " + what);
+    public Violation(String invariant, String detail) {
+        super(invariant + ": " + detail);
         this.invariant = invariant;
     }
 
     /** Creates a violation of the named invariant, revealed by an exception. */
-    public Violation(String invariant, String what, Throwable cause) {
-        super(invariant + ": " + what, cause);
+    public Violation(String invariant, String detail, Throwable cause) {
+        super(invariant + ": " + detail, cause);
         this.invariant = invariant;
     }
 

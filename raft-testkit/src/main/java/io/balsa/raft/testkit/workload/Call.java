@@ -25,7 +25,7 @@ public record Call(
     }
 
     /** Returns a copy whose completion is ignored. */
-    Call without() {
+    Call withoutCompletion() {
         return new Call(client, number, draws, node, machine, clock, () -> {});
     }
 }

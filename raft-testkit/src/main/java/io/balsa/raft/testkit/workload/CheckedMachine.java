@@ -18,7 +18,7 @@ import java.util.Optional;
 final class CheckedMachine<M extends StateMachine> implements BatchStateMachine {
 
     /** Checks the behaviour of state machines. */
-    interface Judge<M extends StateMachine> {
+    interface Checker<M extends StateMachine> {
 
         /**
          * Checks the reply to a command.
@@ -40,18 +40,18 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
     private final int server;
     private final int incarnation;
     private final M machine;
-    private final Judge<M> judge;
+    private final Checker<M> checker;
     private final Resources resources;
     private boolean restored;
     private long lastIndex;
     private byte[] lastResult = new byte[0];
     private byte[] copyOfLastResult = new byte[0];
 
-    CheckedMachine(int server, int incarnation, M machine, Judge<M> judge, Resources resources) {
+    CheckedMachine(int server, int incarnation, M machine, Checker<M> checker, Resources resources) {
         this.server = server;
         this.incarnation = incarnation;
         this.machine = machine;
-        this.judge = judge;
+        this.checker = checker;
         this.resources = resources;
     }
 
@@ -111,32 +111,32 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
 
     private byte[] check(Command command, Reply reply) {
         if (!Arrays.equals(lastResult, copyOfLastResult)) {
-            judge.onChangedResult(this);
+            checker.onChangedResult(this);
         }
         lastResult = reply.result();
         copyOfLastResult = lastResult.clone();
         lastIndex = command.index();
-        return judge.onReply(this, command, reply);
+        return checker.onReply(this, command, reply);
     }
 
     @Override
     public Optional<SnapshotWriter> snapshot() {
         try {
-            Optional<SnapshotWriter> writer = Framed.snapshot(machine, lastIndex);
+            Optional<SnapshotWriter> writer = IndexedSnapshot.snapshot(machine, lastIndex);
             writer.ifPresent(resources::add); // a node that crashes does not close it
-            return writer.map(Watched::new);
+            return writer.map(CheckedWriter::new);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
-            judge.onFailure(this, "snapshot()", e);
+            checker.onFailure(this, "snapshot()", e);
             return Optional.empty();
         }
     }
 
     /** Reports failures of the snapshot writer, but does not blame it for those of the disk or the node. */
-    private final class Watched implements SnapshotWriter {
+    private final class CheckedWriter implements SnapshotWriter {
 
         private final SnapshotWriter writer;
 
-        Watched(SnapshotWriter writer) {
+        CheckedWriter(SnapshotWriter writer) {
             this.writer = writer;
         }
 
@@ -147,7 +147,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
                 writer.writeTo(stream);
             } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                 if (!stream.hasFailed()) {
-                    judge.onFailure(CheckedMachine.this, "the writer of its snapshot", e);
+                    checker.onFailure(CheckedMachine.this, "the writer of its snapshot", e);
                 }
                 throw e;
             }
@@ -162,7 +162,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
 
     @Override
     public void restore(InputStream in) throws IOException {
-        lastIndex = Framed.index(in);
+        lastIndex = IndexedSnapshot.readIndex(in);
         lastResult = new byte[0];
         copyOfLastResult = lastResult;
         restored = true;
@@ -170,10 +170,10 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
             machine.restore(in);
             Transactions.commitRestore(machine);
         } catch (IOException | RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
-            judge.onFailure(this, "restore(...)", e);
+            checker.onFailure(this, "restore(...)", e);
             return;
         }
-        judge.onRestored(this);
+        checker.onRestored(this);
     }
 
     @Override

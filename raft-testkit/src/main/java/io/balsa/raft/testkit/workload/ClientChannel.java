@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class ClientChannel implements SessionChannel {
 
     /** The client abandoned a request, which may still arrive. */
-    static final class NoAnswer extends RuntimeException {
+    static final class RequestAbandoned extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
 
-        NoAnswer() {
+        RequestAbandoned() {
             super("the request timed out");
         }
     }
 
     /** An executed command and its reply. */
-    record Answered(
+    record ExecutedCommand(
             @SuppressWarnings("ArrayRecordComponent") byte[] request, // never compared
             long sequence,
             SessionAnswer.Executed answer) {}
@@ -41,15 +41,15 @@ final class ClientChannel implements SessionChannel {
         }
     }
 
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
-    private static final int REMEMBERED = 16;
+    private static final long TIMEOUT_NANOS = 1_000_000_000L;
+    private static final int MAX_EXECUTED = 16;
 
     private final Ledger ledger;
     private final LongSupplier clock;
     private final List<Attempt> attempts = new ArrayList<>(); // still pending
-    private final List<Answered> answered = new ArrayList<>();
+    private final List<ExecutedCommand> executed = new ArrayList<>();
     private RaftNode node;
-    private boolean gone;
+    private boolean ended;
 
     /** Connects to the server of this step. */
     ClientChannel(Ledger ledger, Call call) {
@@ -65,24 +65,24 @@ final class ClientChannel implements SessionChannel {
 
     /** Ends the process, which receives no further replies. */
     void end() {
-        gone = true;
+        ended = true;
         abandonPending();
     }
 
     /** Abandons all pending requests. */
     void abandonPending() {
-        List.copyOf(attempts).forEach(this::giveUp);
+        List.copyOf(attempts).forEach(this::abandon);
     }
 
-    boolean isGone() {
-        return gone;
+    boolean hasEnded() {
+        return ended;
     }
 
     @Override
     public CompletableFuture<byte[]> propose(byte[] request) {
         Attempt attempt = new Attempt(clock.getAsLong());
-        if (gone) {
-            return CompletableFuture.failedFuture(new NoAnswer());
+        if (ended) {
+            return CompletableFuture.failedFuture(new RequestAbandoned());
         }
         attempts.add(attempt);
         byte[] sent = request.clone();
@@ -103,9 +103,9 @@ final class ClientChannel implements SessionChannel {
     private void remember(byte[] request, byte[] bytes) {
         if (SessionAnswer.decode(bytes) instanceof SessionAnswer.Executed answer
                 && SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command) {
-            answered.add(new Answered(request, command.sequence(), answer));
-            if (answered.size() > REMEMBERED) {
-                answered.remove(0);
+            executed.add(new ExecutedCommand(request, command.sequence(), answer));
+            if (executed.size() > MAX_EXECUTED) {
+                executed.remove(0);
             }
         }
     }
@@ -114,19 +114,19 @@ final class ClientChannel implements SessionChannel {
     void abandonSlowRequests(Call call) {
         Draws draws = call.draws();
         for (Attempt attempt : List.copyOf(attempts)) {
-            if (clock.getAsLong() - attempt.nanos > PATIENCE_NANOS || draws.chance(0.3)) {
-                giveUp(attempt);
+            if (clock.getAsLong() - attempt.nanos > TIMEOUT_NANOS || draws.chance(0.3)) {
+                abandon(attempt);
             }
         }
     }
 
-    private void giveUp(Attempt attempt) {
+    private void abandon(Attempt attempt) {
         attempts.remove(attempt);
-        attempt.answer.completeExceptionally(new NoAnswer());
+        attempt.answer.completeExceptionally(new RequestAbandoned());
     }
 
     /** Picks one of the recently executed commands. */
-    Optional<Answered> anyAnswered(Draws draws) {
-        return answered.isEmpty() ? Optional.empty() : Optional.of(answered.get(draws.nextInt(answered.size())));
+    Optional<ExecutedCommand> anyExecuted(Draws draws) {
+        return executed.isEmpty() ? Optional.empty() : Optional.of(executed.get(draws.nextInt(executed.size())));
     }
 }

@@ -7,7 +7,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulationFailure.Kind;
 import io.balsa.raft.testkit.oracle.Violation;
-import io.balsa.raft.testkit.workload.CheckedMachine.Judge;
+import io.balsa.raft.testkit.workload.CheckedMachine.Checker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -27,41 +27,41 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandWorkload<M extends StateMachine> implements Workload {
 
-    private record Seen(Object value, int hash, long index) {}
+    private record QueryResult(Object value, int hash, long index) {}
 
-    private record Read<M>(String actor, Function<M, Object> query, Seen seen) {}
+    private record Read<M>(String actor, Function<M, Object> query, QueryResult result) {}
 
-    private record Held(String actor, long index, Object state, boolean restored) {}
+    private record MachineState(String actor, long index, Object state, boolean restored) {}
 
     private static final int MAX_DRAWS = 1_000;
 
     private final Application<M> application;
     private final int maxCommandBytes;
-    private final Optional<BiConsumer<String, String>> reader;
-    private final Machines<M> machines;
+    private final Optional<BiConsumer<String, String>> trace;
+    private final MachineFactory<M> machines;
     private final Resources resources = new Resources();
     private final Ledger ledger;
     private final History history = new History();
-    private final Verdicts<M> verdicts;
-    private final Judge<M> judge = new Listener();
+    private final Diagnoser<M> diagnoser;
+    private final Checker<M> checker = new ReplyChecker();
     private final Map<Integer, Integer> incarnations = new TreeMap<>(); // by server
     private final List<Read<M>> reads = new ArrayList<>();
-    private Optional<Held> held = Optional.empty();
+    private Optional<MachineState> lastState = Optional.empty();
 
     /**
      * Creates the workload of one run.
      *
      * @param maxCommandBytes the maximum size of a command
-     * @param reader receives trace lines about applied commands, if a trace is wanted
+     * @param trace receives trace lines about applied commands, if a trace is wanted
      */
     public CommandWorkload(
-            Application<M> application, int maxCommandBytes, Optional<BiConsumer<String, String>> reader) {
+            Application<M> application, int maxCommandBytes, Optional<BiConsumer<String, String>> trace) {
         this.application = application;
         this.maxCommandBytes = maxCommandBytes;
-        this.reader = reader;
-        machines = new Machines<>(application, resources);
+        this.trace = trace;
+        machines = new MachineFactory<>(application, resources);
         ledger = new Ledger(application::format);
-        verdicts = new Verdicts<>(application, machines, history);
+        diagnoser = new Diagnoser<>(application, machines, history);
     }
 
     @Override
@@ -79,20 +79,20 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     @Override
     public StateMachine machine(int server) {
         return new CheckedMachine<>(
-                server, incarnations.merge(server, 1, Integer::sum), machines.make(), judge, resources);
+                server, incarnations.merge(server, 1, Integer::sum), machines.create(), checker, resources);
     }
 
-    private final class Listener implements Judge<M> {
+    private final class ReplyChecker implements Checker<M> {
 
         @Override
         public byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply) {
             String actor = machine.toString();
-            reader.ifPresent(told -> told.accept(
+            trace.ifPresent(sink -> sink.accept(
                     actor, "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
             Optional<History.Entry> known = history.at(command.index());
             if (known.isPresent()) {
                 if (!known.get().reply().equals(reply)) {
-                    fail(() -> verdicts.onDifferentReplies(known.get(), actor, machine.isRestored(), reply));
+                    fail(() -> diagnoser.onDifferentReplies(known.get(), actor, machine.isRestored(), reply));
                 }
                 return known.get()
                         .reply()
@@ -100,8 +100,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                         .clone(); // the run ends with this failure, not with its consequences
             }
             History.Entry entry = History.entry(command, reply, machine);
-            if (!reply.isResult()) {
-                fail(() -> verdicts.onNoResult(entry));
+            if (!reply.hasResult()) {
+                fail(() -> diagnoser.onNoResult(entry));
                 return reply.result();
             }
             history.add(entry);
@@ -111,18 +111,18 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
         @Override
         public void onChangedResult(CheckedMachine<M> machine) {
-            fail(() -> verdicts.onChangedResult(machine));
+            fail(() -> diagnoser.onChangedResult(machine));
         }
 
         @Override
         public void onFailure(CheckedMachine<M> machine, String when, Throwable failure) {
-            fail(() -> verdicts.onFailure(machine, when, failure));
+            fail(() -> diagnoser.onFailure(machine, when, failure));
         }
 
         @Override
         public void onRestored(CheckedMachine<M> machine) {
-            reader.ifPresent(told -> told.accept(machine.toString(), "begins after " + machine.lastIndex()));
-            ledger.check(() -> verdicts.requireRestored(machine));
+            trace.ifPresent(sink -> sink.accept(machine.toString(), "begins after " + machine.lastIndex()));
+            ledger.check(() -> diagnoser.requireRestored(machine));
         }
 
         private void fail(Supplier<Violation> found) {
@@ -137,20 +137,23 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     public Object stateOf(StateMachine machine) {
         CheckedMachine<M> checked = checked(machine);
         machines.stateOf(checked.machine()).ifPresent(state -> {
-            Held its = new Held(checked.toString(), checked.lastIndex(), state, checked.isRestored());
-            held.filter(other -> other.index == its.index).ifPresent(other -> require(other, its));
-            held = Optional.of(its);
+            MachineState current =
+                    new MachineState(checked.toString(), checked.lastIndex(), state, checked.isRestored());
+            lastState
+                    .filter(other -> other.index == current.index)
+                    .ifPresent(other -> requireSameState(other, current));
+            lastState = Optional.of(current);
         });
         return "";
     }
 
-    private void require(Held one, Held other) {
+    private void requireSameState(MachineState one, MachineState other) {
         if (!Objects.deepEquals(one.state, other.state)) {
-            throw verdicts.onDifferentStates(
+            throw diagnoser.onDifferentStates(
                     other.index,
                     one.restored || other.restored,
-                    one.actor + " holds " + Machines.format(one.state) + " and " + other.actor + " "
-                            + Machines.format(other.state));
+                    one.actor + " holds " + MachineFactory.format(one.state) + " and " + other.actor + " "
+                            + MachineFactory.format(other.state));
         }
     }
 
@@ -166,18 +169,18 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         if (call.draws().chance(0.02)) {
             burst(call);
         }
-        int what = call.draws().nextInt(20);
-        if (what < 11) {
+        int choice = call.draws().nextInt(20);
+        if (choice < 11) {
             propose(call);
         } else {
-            read(call, what < 18 ? ReadPolicy.LINEARIZABLE : ReadPolicy.LOCAL);
+            read(call, choice < 18 ? ReadPolicy.LINEARIZABLE : ReadPolicy.LOCAL);
         }
     }
 
     @Override
     public void flood(Call call) {
         for (int i = 40 + call.draws().nextInt(120); i > 0; i--) {
-            propose(call.without());
+            propose(call.withoutCompletion());
         }
     }
 
@@ -185,7 +188,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private void burst(Call call) {
         int size = 5 + call.draws().nextInt(20);
         for (int i = 0; i < size; i++) {
-            propose(call.without());
+            propose(call.withoutCompletion());
         }
     }
 
@@ -194,7 +197,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         try {
             command = application.commands().apply(draws);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
-            throw UserFault.of(Kind.OPTION, ".commands(...) threw " + e).because(e);
+            throw UserFault.of(Kind.OPTION, ".commands(...) threw " + e).withCause(e);
         }
         if (command == null) {
             throw UserFault.of(Kind.OPTION, ".commands(...) returned null");
@@ -223,14 +226,14 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private void propose(Call call) {
         byte[] command = drawValid(call);
-        long begun = ledger.propose(command);
+        long minIndex = ledger.propose(command);
         var unused = call.node()
                 .propose(command.clone())
                 .handle(ledger.checking((Applied done, @Nullable Throwable failure) -> {
                     if (failure != null) {
                         ledger.onFailed(command, failure);
                     } else {
-                        ledger.onAcknowledged(begun, command, done);
+                        ledger.onAcknowledged(minIndex, command, done);
                     }
                     call.done().run();
                 }));
@@ -240,32 +243,32 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         CheckedMachine<M> machine = checked(call.machine());
         Function<M, Object> query = drawQuery(call.draws());
         boolean isLocal = policy == ReadPolicy.LOCAL;
-        boolean leads = call.node().status().isLeader();
-        long begun = ledger.begin();
+        boolean isLeader = call.node().status().isLeader();
+        long minIndex = ledger.begin();
         var unused = call.node()
-                .read(policy, () -> see(query, machine))
-                .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
+                .read(policy, () -> observe(query, machine))
+                .handle(ledger.checking((QueryResult result, @Nullable Throwable failure) -> {
                     if (failure == null) {
-                        reads.add(new Read<>(machine.toString(), query, seen));
-                        count(isLocal, leads);
+                        reads.add(new Read<>(machine.toString(), query, result));
+                        count(isLocal, isLeader);
                         if (!isLocal) {
-                            ledger.onRead(begun, seen.index);
+                            ledger.onRead(minIndex, result.index);
                         }
                     } else if (failure instanceof UserFault fault) {
                         throw fault;
                     } else {
-                        Ledger.requireAnswer(failure);
+                        Ledger.requireRaftException(failure);
                         if (!isLocal) {
-                            ledger.answers().count(Answers.Kind.READ_REFUSED);
+                            ledger.outcomes().count(OutcomeCounts.Kind.READ_REFUSED);
                         }
                     }
                     call.done().run();
                 }));
     }
 
-    private Seen see(Function<M, Object> query, CheckedMachine<M> machine) {
-        Object value = ask(query, machine.machine());
-        return new Seen(value, hash(value), machine.lastIndex());
+    private QueryResult observe(Function<M, Object> query, CheckedMachine<M> machine) {
+        Object value = runQuery(query, machine.machine());
+        return new QueryResult(value, hash(value), machine.lastIndex());
     }
 
     /** A hash for detecting that a result was modified later. */
@@ -273,11 +276,11 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return Arrays.deepHashCode(new Object[] {value});
     }
 
-    private void count(boolean isLocal, boolean leads) {
+    private void count(boolean isLocal, boolean isLeader) {
         if (isLocal) {
-            ledger.answers().count(Answers.Kind.READ_LOCALLY);
-        } else if (!leads) {
-            ledger.answers().count(Answers.Kind.READ_BY_FOLLOWER);
+            ledger.outcomes().count(OutcomeCounts.Kind.READ_LOCALLY);
+        } else if (!isLeader) {
+            ledger.outcomes().count(OutcomeCounts.Kind.READ_BY_FOLLOWER);
         }
     }
 
@@ -289,17 +292,17 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                         return Objects.requireNonNull(queries.apply(draws), "the query is null");
                     } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                         throw UserFault.of(Kind.OPTION, ".queries(...) threw " + e)
-                                .because(e);
+                                .withCause(e);
                     }
                 })
                 .orElse(machine -> "");
     }
 
-    private Object ask(Function<M, Object> query, M machine) {
+    private Object runQuery(Function<M, Object> query, M machine) {
         try {
             return query.apply(machine);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
-            throw UserFault.of(Kind.OPTION, "a query threw " + e).because(e);
+            throw UserFault.of(Kind.OPTION, "a query threw " + e).withCause(e);
         }
     }
 
@@ -308,25 +311,26 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     @Override
     public void finish() {
         ledger.finish();
-        M fresh = machines.make();
-        reads.sort(Comparator.comparingLong(read -> read.seen.index));
+        M replayed = machines.create();
+        reads.sort(Comparator.comparingLong(read -> read.result.index));
         int next = 0;
         for (History.Entry entry : history.all()) {
-            next = checkReads(fresh, next, entry.index() - 1);
-            Reply reply = Reply.of(fresh, entry.command());
+            next = checkReads(replayed, next, entry.index() - 1);
+            Reply reply = Reply.of(replayed, entry.command());
             if (!reply.equals(entry.reply())) {
-                throw verdicts.onDifferentReplies(
+                throw diagnoser.onDifferentReplies(
                         entry, "a new state machine to which the same commands were applied", false, reply);
             }
         }
-        checkReads(fresh, next, Long.MAX_VALUE);
-        Optional<Object> state = machines.stateOf(fresh);
-        held.filter(all -> all.index == history.lastIndex())
-                .ifPresent(all -> require(
-                        all,
-                        new Held(
+        checkReads(replayed, next, Long.MAX_VALUE);
+        Optional<Object> state = machines.stateOf(replayed);
+        lastState
+                .filter(last -> last.index == history.lastIndex())
+                .ifPresent(last -> requireSameState(
+                        last,
+                        new MachineState(
                                 "a new state machine to which the same commands were applied",
-                                all.index,
+                                last.index,
                                 state.orElseThrow(),
                                 false)));
     }
@@ -341,23 +345,23 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     /** Checks the reads that observed the state at this index. */
-    private int checkReads(M fresh, int first, long index) {
+    private int checkReads(M replayed, int first, long index) {
         int next = first;
-        while (next < reads.size() && reads.get(next).seen.index <= index) {
+        while (next < reads.size() && reads.get(next).result.index <= index) {
             Read<M> read = reads.get(next++);
-            Object expected = ask(read.query, fresh);
-            if (read.seen.hash != hash(read.seen.value)) {
+            Object expected = runQuery(read.query, replayed);
+            if (read.result.hash != hash(read.result.value)) {
                 throw UserFault.of(
                         Kind.OPTION,
-                        "a query result changed later, and is now " + Machines.format(read.seen.value)
+                        "a query result changed later, and is now " + MachineFactory.format(read.result.value)
                                 + ": return a copy of mutable state");
             }
-            if (!Objects.deepEquals(expected, read.seen.value)) {
-                throw verdicts.onDifferentRead(
-                        read.seen.index,
-                        "a query returned " + Machines.format(read.seen.value) + " on " + read.actor
-                                + ", which had applied commands up to index " + read.seen.index
-                                + ", and returns " + Machines.format(expected)
+            if (!Objects.deepEquals(expected, read.result.value)) {
+                throw diagnoser.onDifferentRead(
+                        read.result.index,
+                        "a query returned " + MachineFactory.format(read.result.value) + " on " + read.actor
+                                + ", which had applied commands up to index " + read.result.index
+                                + ", and returns " + MachineFactory.format(expected)
                                 + " on a new state machine to which the same commands were applied");
             }
         }

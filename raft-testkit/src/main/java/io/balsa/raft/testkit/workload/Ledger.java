@@ -39,8 +39,8 @@ public final class Ledger {
     private final Function<byte[], String> format;
     private final List<@Nullable Entry> entries = new ArrayList<>(); // by index, from 1
     private final Map<ByteBuffer, Tally> tallies = new LinkedHashMap<>();
-    private final Answers answers = new Answers();
-    private Consumer<Supplier<String>> trace = what -> {};
+    private final OutcomeCounts outcomes = new OutcomeCounts();
+    private Consumer<Supplier<String>> trace = line -> {};
     private Optional<Violation> violation = Optional.empty();
     private long highestSeen; // by a client whose operation has returned
 
@@ -54,18 +54,18 @@ public final class Ledger {
     }
 
     /** Sets the receiver of trace lines about client requests and results. */
-    public void traceTo(Consumer<Supplier<String>> reader) {
-        trace = reader;
+    public void traceTo(Consumer<Supplier<String>> sink) {
+        trace = sink;
     }
 
     /** Adds a line to the trace. */
-    void log(Supplier<String> what) {
-        trace.accept(what);
+    void log(Supplier<String> line) {
+        trace.accept(line);
     }
 
     /** The counts of client outcomes. */
-    public Answers answers() {
-        return answers;
+    public OutcomeCounts outcomes() {
+        return outcomes;
     }
 
     /** The violation found in a client's result. It is stored because a future swallows what its callbacks throw. */
@@ -74,25 +74,25 @@ public final class Ledger {
     }
 
     /** Runs a check of a client's result, and stores any violation. */
-    public void check(Runnable answer) {
+    public void check(Runnable check) {
         try {
-            answer.run();
+            check.run();
         } catch (Violation found) {
-            keep(found);
+            keepFirst(found);
         } catch (RuntimeException | AssertionError e) {
-            keep(new Violation("A1", "uncaught exception while checking a reply: " + e, e));
+            keepFirst(new Violation("A1", "uncaught exception while checking a reply: " + e, e));
         }
     }
 
     /** {@link #check} as a future's handler. Unlike {@code whenComplete}, that builds no second exception for each failure. */
-    <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> answer) {
+    <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> handler) {
         return (result, failure) -> {
-            check(() -> answer.accept(result, failure));
+            check(() -> handler.accept(result, failure));
             return failure == null;
         };
     }
 
-    private void keep(Violation found) {
+    private void keepFirst(Violation found) {
         violation = violation.isPresent() ? violation : Optional.of(found);
     }
 
@@ -154,8 +154,8 @@ public final class Ledger {
     }
 
     /** A command was acknowledged. */
-    public void onAcknowledged(long begun, byte[] command, Applied done) {
-        answers.count(Answers.Kind.ACKNOWLEDGED);
+    public void onAcknowledged(long minIndex, byte[] command, Applied done) {
+        outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
         trace.accept(() -> format.apply(command) + " is acknowledged at " + done.index() + ", with the result "
                 + ByteFormat.of(done.result()));
         Tally tally = tally(command);
@@ -171,20 +171,21 @@ public final class Ledger {
         if (!entry.result.equals(ByteBuffer.wrap(done.result()))) {
             throw new Violation("R6", format.apply(command) + " got the result of another command");
         }
-        if (done.index() <= begun) {
+        if (done.index() <= minIndex) {
             throw new Violation(
                     "R1",
-                    format.apply(command) + " took effect at " + done.index() + " after " + begun + " had been seen");
+                    format.apply(command) + " took effect at " + done.index() + " after " + minIndex
+                            + " had been seen");
         }
         highestSeen = Math.max(highestSeen, done.index());
     }
 
     /** A linearizable read has returned what the state machine held after it had applied everything up to an index. */
-    public void onRead(long begun, long index) {
-        answers.count(Answers.Kind.READ);
+    public void onRead(long minIndex, long index) {
+        outcomes.count(OutcomeCounts.Kind.READ);
         trace.accept(() -> "a read sees the state at " + index);
-        if (index < begun) {
-            throw new Violation("R1", "a read saw the state at " + index + " after " + begun + " had been seen");
+        if (index < minIndex) {
+            throw new Violation("R1", "a read saw the state at " + index + " after " + minIndex + " had been seen");
         }
         highestSeen = Math.max(highestSeen, index);
     }
@@ -192,17 +193,17 @@ public final class Ledger {
     /** A command failed. */
     public void onFailed(byte[] command, Throwable failure) {
         trace.accept(() -> format.apply(command) + " fails: " + failure.getMessage());
-        requireAnswer(failure);
+        requireRaftException(failure);
         if (outcomeOf(failure) == Outcome.UNKNOWN) {
-            answers.count(Answers.Kind.UNKNOWN);
+            outcomes.count(OutcomeCounts.Kind.UNKNOWN);
         } else {
-            answers.count(Answers.Kind.REFUSED);
+            outcomes.count(OutcomeCounts.Kind.REFUSED);
             tally(command).unresolved--;
         }
     }
 
     /** A request may fail only with one of the library's exceptions; any other has escaped from the node (A1). */
-    public static void requireAnswer(Throwable failure) {
+    public static void requireRaftException(Throwable failure) {
         if (raftException(failure).isEmpty()) {
             throw new Violation("A1", "a client got an unexpected exception: " + failure, failure);
         }
@@ -217,7 +218,7 @@ public final class Ledger {
     public static Optional<RaftException> raftException(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof RaftException answer ? Optional.of(answer) : Optional.empty();
+        return cause instanceof RaftException exception ? Optional.of(exception) : Optional.empty();
     }
 
     /** At the end of a run: nothing that was refused has taken effect, and nothing was lost or applied twice (R5, R6). */

@@ -7,16 +7,16 @@ package io.balsa.raft.testkit.workload;
  * @param key the register's key
  * @param value the register's value if the command succeeds
  * @param command the encoded command
- * @param begun the lowest index that the operation may observe
- * @param history its id in the history
+ * @param minIndex the lowest index that the operation may observe
+ * @param historyId its id in the history
  */
 record PendingCommand(
         int client,
         String key,
         String value,
         @SuppressWarnings("ArrayRecordComponent") byte[] command, // never compared
-        long begun,
-        long history) {
+        long minIndex,
+        long historyId) {
 
     /** Whether it is a compare-and-set. */
     boolean isCas() {

@@ -34,20 +34,20 @@ import java.util.TreeSet;
  */
 final class RegisterHistory {
 
-    private static final long MOST_STEPS = 5_000_000;
+    private static final long MAX_STEPS = 5_000_000;
     // more steps would only cost time, since an order is known to exist
-    private static final long STEPS_OF_SAMPLE = 200_000;
+    private static final long MAX_SAMPLE_STEPS = 200_000;
 
     /**
      * Commands with equal bytes: their ids in proposal order, and the log indexes that no acknowledgement accounts for.
      */
-    private record Equal(List<Long> ids, SortedSet<Long> indexes) {}
+    private record EqualCommands(List<Long> ids, SortedSet<Long> indexes) {}
 
     private final History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
     private final Set<Long> reads = new TreeSet<>(); // still pending
     private final Set<Long> commands = new TreeSet<>(); // not yet ended in the history
-    private final Map<ByteBuffer, Equal> equals = new LinkedHashMap<>();
-    private final Map<Long, Equal> equalTo = new HashMap<>(); // by command id; never iterated
+    private final Map<ByteBuffer, EqualCommands> byBytes = new LinkedHashMap<>();
+    private final Map<Long, EqualCommands> byId = new HashMap<>(); // by command id; never iterated
     // results of applied commands; never iterated
     private final Map<Long, RegisterModel.Output> applied = new HashMap<>();
     // commands whose outcome the client does not know; never iterated
@@ -64,17 +64,17 @@ final class RegisterHistory {
     }
 
     /** Associates an operation with its command. */
-    void isCommand(long id, byte[] command) {
+    void setCommand(long id, byte[] command) {
         commands.add(id);
-        Equal equal = equals.computeIfAbsent(
-                ByteBuffer.wrap(command), absent -> new Equal(new ArrayList<>(1), new TreeSet<>()));
+        EqualCommands equal = byBytes.computeIfAbsent(
+                ByteBuffer.wrap(command), absent -> new EqualCommands(new ArrayList<>(1), new TreeSet<>()));
         equal.ids.add(id);
-        equalTo.put(id, equal);
+        byId.put(id, equal);
     }
 
     /** The first state machine has applied this command. */
     void applied(Command command, RegisterModel.Output output, long nowNanos) {
-        Equal equal = equals.get(ByteBuffer.wrap(command.data()));
+        EqualCommands equal = byBytes.get(ByteBuffer.wrap(command.data()));
         if (equal == null) {
             return;
         }
@@ -84,15 +84,15 @@ final class RegisterHistory {
         }
         long id = equal.ids.get(0);
         applied.put(id, output);
-        history.guess(id, placeAt(command.index()));
+        history.guess(id, commandOrderAt(command.index()));
         endIfUnknown(id, nowNanos);
     }
 
-    private static long placeAt(long index) {
+    private static long commandOrderAt(long index) {
         return 2 * index;
     }
 
-    private static long placeBehind(long index) {
+    private static long readOrderAfter(long index) {
         return 2 * index + 1;
     }
 
@@ -128,17 +128,17 @@ final class RegisterHistory {
     void done(long id, long index, Optional<Boolean> swapped, long nowNanos) {
         RegisterModel.Output output =
                 swapped.isPresent() ? new RegisterModel.Swapped(swapped.get()) : new RegisterModel.Done();
-        Equal equal = equalTo.get(id);
+        EqualCommands equal = byId.get(id);
         if (equal != null && commands.contains(id)) {
             equal.indexes.remove(index);
-            history.guess(id, placeAt(index));
+            history.guess(id, commandOrderAt(index));
             complete(id, output, nowNanos);
         }
     }
 
     /** A read saw this value at this index. */
     void read(long id, String value, long index, long nowNanos) {
-        history.guess(id, placeBehind(index));
+        history.guess(id, readOrderAfter(index));
         complete(id, new RegisterModel.Value(valueOf(value)), nowNanos);
     }
 
@@ -168,30 +168,30 @@ final class RegisterHistory {
      */
     void check(boolean sample) {
         reads.forEach(history::failed); // a read without a reply constrains nothing
-        equals.values().forEach(this::settle);
-        Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), MOST_STEPS);
+        byBytes.values().forEach(this::assignIndexes);
+        Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), MAX_STEPS);
         if (!(verdict instanceof Verdict.Linearizable)) {
             throw new Violation("R1", verdict.explanation());
         }
-        if (sample && search() instanceof Verdict.NotLinearizable otherwise) {
+        if (sample && search() instanceof Verdict.NotLinearizable disagreement) {
             throw new Violation(
-                    "R1", "the log order explains all results, but the checker reports: " + otherwise.explanation());
+                    "R1", "the log order explains all results, but the checker reports: " + disagreement.explanation());
         }
     }
 
     private Verdict search() {
-        return LinearizabilityChecker.search(history, new RegisterModel(), STEPS_OF_SAMPLE);
+        return LinearizabilityChecker.search(history, new RegisterModel(), MAX_SAMPLE_STEPS);
     }
 
     /** Assigns log indexes to equal commands in the order of their invocation. Some may get none. */
-    private void settle(Equal equal) {
+    private void assignIndexes(EqualCommands equal) {
         Iterator<Long> free = equal.indexes.iterator();
         for (long id : equal.ids) {
             if (!commands.contains(id) || applied.containsKey(id)) {
                 continue;
             }
             if (free.hasNext()) {
-                history.guess(id, placeAt(free.next()));
+                history.guess(id, commandOrderAt(free.next()));
             } else {
                 history.failed(id);
             }

@@ -9,7 +9,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.linearizability.RegisterModel;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.workload.Answers.Kind;
+import io.balsa.raft.testkit.workload.OutcomeCounts.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,8 @@ public final class RegisterWorkload implements Workload {
     public static final String UNUSED_KEY = "unused";
 
     private static final int KEYS = 4;
-    private static final double THROWING_QUERIES = 0.25;
-    private static final int LARGE = 900; // bytes
+    private static final double THROWING_QUERY_SHARE = 0.25;
+    private static final int LARGE_VALUE_BYTES = 900; // bytes
 
     private static final int SEARCHED_SEEDS = 8; // one history in this many is searched without a hint
 
@@ -54,7 +54,7 @@ public final class RegisterWorkload implements Workload {
     private final Ledger ledger = new Ledger(ByteFormat::of);
     private final Map<String, List<Written>> written = new TreeMap<>();
     private final RegisterHistory history = new RegisterHistory();
-    private final boolean searched;
+    private final boolean searchesWithoutHint;
     private final double largeShare;
     private final boolean leases;
     private final int paddingBytes;
@@ -68,11 +68,11 @@ public final class RegisterWorkload implements Workload {
 
     /** Creates the workload for this plan, with all registers empty. */
     public RegisterWorkload(Plan plan) {
-        searched = Draws.stream(plan.seed(), "history").nextInt(SEARCHED_SEEDS) == 0;
+        searchesWithoutHint = Draws.stream(plan.seed(), "history").nextInt(SEARCHED_SEEDS) == 0;
         leases = plan.config().leaseReads();
         paddingBytes = plan.sizes().paddingBytes();
         sessionPercent = plan.timing().sessionPercent();
-        largeShare = plan.config().maxBatchBytes() < 4 * LARGE ? 0.5 : 0.05;
+        largeShare = plan.config().maxBatchBytes() < 4 * LARGE_VALUE_BYTES ? 0.5 : 0.05;
     }
 
     @Override
@@ -134,7 +134,7 @@ public final class RegisterWorkload implements Workload {
     public void operate(Call call) {
         clock = call.clock();
         Draws draws = call.draws();
-        if (sessionPercent > 0 && sessionOf(call).take(call)) {
+        if (sessionPercent > 0 && sessionOf(call).maintain(call)) {
             return;
         }
         FailedRead failed = failedReads.get(call.client());
@@ -168,12 +168,12 @@ public final class RegisterWorkload implements Workload {
 
     private SessionClient sessionOf(Call call) {
         return sessionClients.computeIfAbsent(
-                call.client(), client -> new SessionClient(ledger, sessions, outcomes(call.clock())));
+                call.client(), client -> new SessionClient(ledger, sessions, listener(call.clock())));
     }
 
     /** Most values are short; some fill a whole message if the message limit is small. */
     private String padding(Draws draws) {
-        return draws.chance(largeShare) ? "-".repeat(LARGE / 2 + draws.nextInt(LARGE / 2)) : "";
+        return draws.chance(largeShare) ? "-".repeat(LARGE_VALUE_BYTES / 2 + draws.nextInt(LARGE_VALUE_BYTES / 2)) : "";
     }
 
     /** Sends many writes at once without waiting for their results. */
@@ -193,7 +193,7 @@ public final class RegisterWorkload implements Workload {
         for (int i = 0; i < size; i++) {
             String key = "k" + draws.nextInt(KEYS);
             String value = "c" + call.client() + "." + call.number() + "." + i + padding(draws);
-            put(call.without(), key, value);
+            put(call.withoutCompletion(), key, value);
         }
     }
 
@@ -205,8 +205,8 @@ public final class RegisterWorkload implements Workload {
     private void delete(Call call, String key) {
         long id = history.delete(call.client(), key, call.nowNanos());
         boolean unique = sessionPercent > 0; // a duplicate application is only detectable if the command is unique
-        String what = unique ? key + " c" + call.client() + "." + call.number() : key;
-        command(call, key, Registers.ABSENT, Registers.delete(what), id);
+        String operand = unique ? key + " c" + call.client() + "." + call.number() : key;
+        command(call, key, Registers.ABSENT, Registers.delete(operand), id);
     }
 
     private void cas(Call call, String key, String expected, String value) {
@@ -215,85 +215,85 @@ public final class RegisterWorkload implements Workload {
     }
 
     private void command(Call call, String key, String value, byte[] command, long id) {
-        history.isCommand(id, command);
-        PendingCommand asked = new PendingCommand(call.client(), key, value, command, ledger.propose(command), id);
+        history.setCommand(id, command);
+        PendingCommand pending = new PendingCommand(call.client(), key, value, command, ledger.propose(command), id);
         if (sessionPercent > 0
                 && call.draws().nextInt(100) < sessionPercent
                 && sessionOf(call).isOpen()) {
-            sessionOf(call).propose(asked, call);
+            sessionOf(call).propose(pending, call);
             return;
         }
-        SessionClient.Listener outcomes = outcomes(call.clock());
+        SessionClient.Listener listener = listener(call.clock());
         var unused = call.node()
                 .propose(command.clone())
                 .handle(ledger.checking((Applied done, @Nullable Throwable failure) -> {
                     if (failure != null) {
-                        outcomes.onFailed(asked, failure);
+                        listener.onFailed(pending, failure);
                     } else {
-                        outcomes.onDone(asked, done);
+                        listener.onDone(pending, done);
                     }
                     call.done().run();
                 }));
     }
 
-    private SessionClient.Listener outcomes(LongSupplier clock) {
+    private SessionClient.Listener listener(LongSupplier clock) {
         return new SessionClient.Listener() {
             @Override
-            public void onDone(PendingCommand asked, Applied done) {
-                RegisterWorkload.this.onDone(asked, done, clock.getAsLong());
+            public void onDone(PendingCommand pending, Applied done) {
+                RegisterWorkload.this.onDone(pending, done, clock.getAsLong());
             }
 
             @Override
-            public void onFailed(PendingCommand asked, Throwable failure) {
-                ledger.onFailed(asked.command(), failure);
-                history.failed(asked.history(), Ledger.outcomeOf(failure), clock.getAsLong());
+            public void onFailed(PendingCommand pending, Throwable failure) {
+                ledger.onFailed(pending.command(), failure);
+                history.failed(pending.historyId(), Ledger.outcomeOf(failure), clock.getAsLong());
             }
 
             @Override
-            public void onOpen(PendingCommand asked, Throwable failure) {
-                onFailed(asked, failure); // this outcome stands unless the client learns more
+            public void onUnresolved(PendingCommand pending, Throwable failure) {
+                onFailed(pending, failure); // this outcome stands unless the client learns more
             }
         };
     }
 
-    private void onDone(PendingCommand asked, Applied done, long nowNanos) {
-        ledger.onAcknowledged(asked.begun(), asked.command(), done);
-        boolean cas = asked.isCas();
+    private void onDone(PendingCommand pending, Applied done, long nowNanos) {
+        ledger.onAcknowledged(pending.minIndex(), pending.command(), done);
+        boolean cas = pending.isCas();
         boolean swapped = Registers.isDone(done.result());
-        history.done(asked.history(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
+        history.done(pending.historyId(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
         if (cas) {
-            ledger.answers().count(swapped ? Kind.SWAPPED : Kind.NOT_SWAPPED);
+            ledger.outcomes().count(swapped ? Kind.SWAPPED : Kind.NOT_SWAPPED);
         }
-        lastWritten.merge(asked.client(), done.index(), Math::max);
+        lastWritten.merge(pending.client(), done.index(), Math::max);
         if (!cas || swapped) {
-            lastSeen.put(asked.client() + asked.key(), asked.value());
+            lastSeen.put(pending.client() + pending.key(), pending.value());
         }
     }
 
     private void read(Call call, String key) {
-        long begun = ledger.begin();
-        boolean leads = call.node().status().isLeader();
+        long minIndex = ledger.begin();
+        boolean isLeader = call.node().status().isLeader();
         long term = call.node().status().term();
         long id = history.get(call.client(), key, call.nowNanos());
         // Without leases, a lease read is served like any linearizable read.
         ReadPolicy policy = call.draws().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
         var unused = query(call, policy, 0, key).handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
             if (failure != null) {
-                Ledger.requireAnswer(failure);
-                ledger.answers().count(Kind.READ_REFUSED);
+                Ledger.requireRaftException(failure);
+                ledger.outcomes().count(Kind.READ_REFUSED);
                 failedReads.put(call.client(), new FailedRead(key, term));
                 history.failed(id, Outcome.NOT_APPLIED, call.nowNanos());
             } else {
                 history.read(id, seen.value, seen.index, call.nowNanos());
                 FailedRead failed = failedReads.remove(call.client());
                 if (failed != null && failed.term < term) {
-                    ledger.answers().count(Kind.READ_RETRIED);
+                    ledger.outcomes().count(Kind.READ_RETRIED);
                 }
-                if (!leads) {
-                    ledger.answers().count(Kind.READ_BY_FOLLOWER);
+                if (!isLeader) {
+                    ledger.outcomes().count(Kind.READ_BY_FOLLOWER);
                 }
-                ledger.onRead(begun, seen.index);
-                requireTrue(key, seen);
+                ledger.onRead(minIndex, seen.index);
+                requireReplayedValue(key, seen);
                 lastSeen.put(call.client() + key, seen.value);
             }
             call.done().run();
@@ -303,16 +303,16 @@ public final class RegisterWorkload implements Workload {
     /** Reads a register with a query that returns what it saw, or throws it. */
     private CompletableFuture<Seen> query(Call call, ReadPolicy policy, long minIndex, String key) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
-        Supplier<Seen> see = () -> new Seen(machine.machine().get(key), machine.lastIndex());
-        if (!call.draws().chance(THROWING_QUERIES)) {
-            return call.node().read(policy, minIndex, see);
+        Supplier<Seen> observe = () -> new Seen(machine.machine().get(key), machine.lastIndex());
+        if (!call.draws().chance(THROWING_QUERY_SHARE)) {
+            return call.node().read(policy, minIndex, observe);
         }
         Supplier<Seen> throwing = () -> {
-            throw new QueryException(see.get());
+            throw new QueryException(observe.get());
         };
         return call.node().read(policy, minIndex, throwing).exceptionallyCompose(failure -> {
             if (failure instanceof QueryException thrown) {
-                ledger.answers().count(Kind.QUERY_THREW);
+                ledger.outcomes().count(Kind.QUERY_THREW);
                 return CompletableFuture.completedFuture(thrown.seen);
             }
             return CompletableFuture.failedFuture(failure);
@@ -329,18 +329,18 @@ public final class RegisterWorkload implements Workload {
         readLocally(call, key, lastWritten.getOrDefault(call.client(), 0L));
     }
 
-    private void readLocally(Call call, String key, long least) {
-        var unused = query(call, ReadPolicy.LOCAL, least, key)
+    private void readLocally(Call call, String key, long minIndex) {
+        var unused = query(call, ReadPolicy.LOCAL, minIndex, key)
                 .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
                     if (failure == null) {
-                        ledger.answers().count(Kind.READ_LOCALLY);
-                        if (seen.index < least) {
+                        ledger.outcomes().count(Kind.READ_LOCALLY);
+                        if (seen.index < minIndex) {
                             throw new Violation(
-                                    "R1", "a read saw the state at " + seen.index + " and not at least " + least);
+                                    "R1", "a read saw the state at " + seen.index + " and not at least " + minIndex);
                         }
-                        requireTrue(key, seen);
+                        requireReplayedValue(key, seen);
                     } else {
-                        Ledger.requireAnswer(failure);
+                        Ledger.requireRaftException(failure);
                     }
                     call.done().run();
                 }));
@@ -350,24 +350,24 @@ public final class RegisterWorkload implements Workload {
     private void await(Call call, Draws draws) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         boolean own = draws.nextBoolean();
-        long least = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.begin();
+        long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.begin();
         CompletableFuture<?> waiting =
-                own ? call.node().awaitApplied(least) : call.node().barrier();
+                own ? call.node().awaitApplied(minIndex) : call.node().barrier();
         var unused = waiting.handle(ledger.checking((Object done, @Nullable Throwable failure) -> {
             if (failure != null) {
-                Ledger.requireAnswer(failure);
-                ledger.answers().count(Kind.READ_REFUSED);
-            } else if (machine.lastIndex() < least) {
-                throw new Violation("R2", "a server has applied " + machine.lastIndex() + " but reports " + least);
+                Ledger.requireRaftException(failure);
+                ledger.outcomes().count(Kind.READ_REFUSED);
+            } else if (machine.lastIndex() < minIndex) {
+                throw new Violation("R2", "a server has applied " + machine.lastIndex() + " but reports " + minIndex);
             } else {
-                ledger.answers().count(Kind.READ_LOCALLY);
+                ledger.outcomes().count(Kind.READ_LOCALLY);
             }
             call.done().run();
         }));
     }
 
     /** Checks a read against a replay of the commands up to its index. */
-    private void requireTrue(String key, Seen seen) {
+    private void requireReplayedValue(String key, Seen seen) {
         String expected = valueAt(key, seen.index);
         if (!seen.value.equals(expected)) {
             throw new Violation(
@@ -389,6 +389,6 @@ public final class RegisterWorkload implements Workload {
     @Override
     public void finish() {
         ledger.finish();
-        history.check(searched);
+        history.check(searchesWithoutHint);
     }
 }

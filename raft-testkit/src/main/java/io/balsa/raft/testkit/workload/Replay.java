@@ -13,39 +13,39 @@ final class Replay<M extends StateMachine> {
      * The first disagreement.
      *
      * @param entry the command; empty if they disagree before the first one
-     * @param isOfStates whether only their states differ, not their results
+     * @param isInStates whether only their states differ, not their results
      */
-    record Difference(Optional<History.Entry> entry, boolean isOfStates, String how) {}
+    record Difference(Optional<History.Entry> entry, boolean isInStates, String description) {}
 
     private static final int MACHINES = 3;
 
-    private final Machines<M> machines;
+    private final MachineFactory<M> machines;
 
-    Replay(Machines<M> machines) {
+    Replay(MachineFactory<M> machines) {
         this.machines = machines;
     }
 
-    private List<M> sideBySide() {
-        List<M> side = new ArrayList<>();
+    private List<M> createMachines() {
+        List<M> replicas = new ArrayList<>();
         for (int i = 0; i < MACHINES; i++) {
-            side.add(machines.make());
+            replicas.add(machines.create());
         }
-        return side;
+        return replicas;
     }
 
     /** The difference between the states of new, empty state machines, if any. */
-    Optional<Difference> ofNew() {
-        return ofStates(Optional.empty(), sideBySide());
+    Optional<Difference> initialDifference() {
+        return compareStates(Optional.empty(), createMachines());
     }
 
     /** The first difference in results, among the replays or from the run, or in states if those are compared. */
-    Optional<Difference> first(List<History.Entry> entries) {
-        List<M> side = sideBySide();
-        boolean withStates = ofStates(Optional.empty(), side).isEmpty();
+    Optional<Difference> firstDifference(List<History.Entry> entries) {
+        List<M> replicas = createMachines();
+        boolean withStates = compareStates(Optional.empty(), replicas).isEmpty();
         for (History.Entry entry : entries) {
-            Optional<Difference> found = ofAnswers(entry, side);
+            Optional<Difference> found = compareResults(entry, replicas);
             if (found.isEmpty() && withStates) {
-                found = ofStates(Optional.of(entry), side);
+                found = compareStates(Optional.of(entry), replicas);
             }
             if (found.isPresent()) {
                 return found;
@@ -54,9 +54,9 @@ final class Replay<M extends StateMachine> {
         return Optional.empty();
     }
 
-    private Optional<Difference> ofAnswers(History.Entry entry, List<M> side) {
+    private Optional<Difference> compareResults(History.Entry entry, List<M> replicas) {
         Optional<Difference> found = Optional.empty();
-        for (M machine : side) { // apply it to all, so that none falls behind
+        for (M machine : replicas) { // apply it to all, so that none falls behind
             Reply reply = Reply.of(machine, entry.command());
             if (found.isEmpty() && !reply.equals(entry.reply())) {
                 found = Optional.of(new Difference(
@@ -69,17 +69,17 @@ final class Replay<M extends StateMachine> {
         return found;
     }
 
-    private Optional<Difference> ofStates(Optional<History.Entry> entry, List<M> side) {
-        Optional<Object> first = machines.stateOf(side.get(0));
-        for (M machine : side) {
+    private Optional<Difference> compareStates(Optional<History.Entry> entry, List<M> replicas) {
+        Optional<Object> first = machines.stateOf(replicas.get(0));
+        for (M machine : replicas) {
             Optional<Object> other = machines.stateOf(machine);
             if (first.isPresent() && !Objects.deepEquals(first.get(), other.orElseThrow())) {
                 return Optional.of(new Difference(
                         entry,
                         true,
                         "of two new state machines to which the same commands were applied, one holds "
-                                + Machines.format(first.get()) + " and the other "
-                                + Machines.format(other.orElseThrow())));
+                                + MachineFactory.format(first.get()) + " and the other "
+                                + MachineFactory.format(other.orElseThrow())));
             }
         }
         return Optional.empty();

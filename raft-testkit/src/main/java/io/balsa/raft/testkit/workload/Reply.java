@@ -53,7 +53,7 @@ final class Reply {
         return result == null ? new Reply(new byte[0], "returned null", null) : new Reply(result, "", null);
     }
 
-    boolean isResult() {
+    boolean hasResult() {
         return failure.isEmpty();
     }
 
@@ -76,7 +76,7 @@ final class Reply {
     @Override
     public boolean equals(Object other) {
         return other instanceof Reply reply
-                && isResult() == reply.isResult()
+                && hasResult() == reply.hasResult()
                 && Arrays.equals(result, reply.result)
                 && Objects.equals(classOf(cause), classOf(reply.cause));
     }
@@ -92,6 +92,6 @@ final class Reply {
 
     @Override
     public String toString() {
-        return isResult() ? "returned " + ByteFormat.of(result) : failure;
+        return hasResult() ? "returned " + ByteFormat.of(result) : failure;
     }
 }

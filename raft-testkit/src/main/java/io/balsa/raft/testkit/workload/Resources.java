@@ -27,7 +27,7 @@ final class Resources {
                 open.pop().close();
             } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
                 first = first.or(() -> Optional.of(UserFault.of(SimulationFailure.Kind.EXCEPTION, "close() threw " + e)
-                        .because(e)));
+                        .withCause(e)));
             }
         }
         return first;

@@ -30,20 +30,20 @@ final class SessionClient {
     interface Listener {
 
         /** The command was applied. */
-        void onDone(PendingCommand asked, Applied done);
+        void onDone(PendingCommand pending, Applied done);
 
         /** The command was not applied, or its outcome will never be known. */
-        void onFailed(PendingCommand asked, Throwable failure);
+        void onFailed(PendingCommand pending, Throwable failure);
 
         /** The outcome is not known yet; the client will retry. */
-        void onOpen(PendingCommand asked, Throwable failure);
+        void onUnresolved(PendingCommand pending, Throwable failure);
     }
 
     /** A session as one process holds it. */
-    private record Held(RaftSession session, ClientChannel line, SortedMap<Long, PendingCommand> open) {
+    private record OpenSession(RaftSession session, ClientChannel channel, SortedMap<Long, PendingCommand> unresolved) {
 
-        PendingCommand asked(long sequence) {
-            return Objects.requireNonNull(open.get(sequence));
+        PendingCommand pending(long sequence) {
+            return Objects.requireNonNull(unresolved.get(sequence));
         }
     }
 
@@ -51,8 +51,9 @@ final class SessionClient {
     private final SessionWatch watch;
     private final Listener listener;
     private Optional<ClientChannel> opening = Optional.empty();
-    private Optional<Held> held = Optional.empty();
-    private final List<ClientChannel> left = new ArrayList<>(); // of ended sessions that still have pending requests
+    private Optional<OpenSession> openSession = Optional.empty();
+    private final List<ClientChannel> formerChannels =
+            new ArrayList<>(); // of ended sessions that still have pending requests
 
     SessionClient(Ledger ledger, SessionWatch watch, Listener listener) {
         this.ledger = ledger;
@@ -62,7 +63,7 @@ final class SessionClient {
 
     /** Whether the client considers its session open. */
     boolean isOpen() {
-        return held.isPresent();
+        return openSession.isPresent();
     }
 
     /**
@@ -70,23 +71,23 @@ final class SessionClient {
      *
      * @return whether the step was used
      */
-    boolean take(Call call) {
+    boolean maintain(Call call) {
         Draws draws = call.draws();
-        opening.ifPresent(line -> line.abandonSlowRequests(call));
-        held.ifPresent(current -> current.line.moveTo(call));
-        held.ifPresent(current -> current.line.abandonSlowRequests(call));
-        if (held.isEmpty()) {
+        opening.ifPresent(channel -> channel.abandonSlowRequests(call));
+        openSession.ifPresent(current -> current.channel.moveTo(call));
+        openSession.ifPresent(current -> current.channel.abandonSlowRequests(call));
+        if (openSession.isEmpty()) {
             return opening.isEmpty() && open(call);
         }
-        Held current = held.get();
+        OpenSession current = openSession.get();
         if (draws.chance(0.1)) {
-            repeat(current, call);
+            resendCompleted(current, call);
         }
         if (draws.chance(0.03)) {
-            reuseNumber(current, call);
+            reuseSequenceNumber(current, call);
         }
         if (draws.chance(0.03)) {
-            die(current, call);
+            crashAndResume(current, call);
             return false;
         }
         return maintainSession(current, call);
@@ -95,32 +96,32 @@ final class SessionClient {
     /** Abandons all pending requests. */
     void abandonPending() {
         opening.ifPresent(ClientChannel::abandonPending);
-        held.ifPresent(current -> current.line.abandonPending());
-        left.forEach(ClientChannel::abandonPending);
+        openSession.ifPresent(current -> current.channel.abandonPending());
+        formerChannels.forEach(ClientChannel::abandonPending);
     }
 
-    private void leave(Held current) {
-        held = Optional.empty();
-        left.add(current.line);
+    private void leave(OpenSession current) {
+        openSession = Optional.empty();
+        formerChannels.add(current.channel);
     }
 
-    private boolean maintainSession(Held current, Call call) {
+    private boolean maintainSession(OpenSession current, Call call) {
         Draws draws = call.draws();
-        if (!current.open.isEmpty() && draws.chance(0.7)) {
-            List<Long> numbers = List.copyOf(current.open.keySet());
+        if (!current.unresolved.isEmpty() && draws.chance(0.7)) {
+            List<Long> numbers = List.copyOf(current.unresolved.keySet());
             long sequence = numbers.get(draws.nextInt(numbers.size()));
-            PendingCommand asked = current.asked(sequence);
-            ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(asked.command()));
+            PendingCommand pending = current.pending(sequence);
+            ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(pending.command()));
             await(current, sequence, current.session.resolve(sequence), call);
             return true;
         }
         if (draws.chance(0.03)) {
-            settle(current, current.session.keepAlive(), call);
+            awaitMaintenance(current, current.session.keepAlive(), call);
             return true;
         }
         if (draws.chance(0.01)) {
             leave(current);
-            settle(current, current.session.end(), call);
+            awaitMaintenance(current, current.session.end(), call);
             return true;
         }
         return false;
@@ -128,21 +129,21 @@ final class SessionClient {
 
     private boolean open(Call call) {
         Draws draws = call.draws();
-        ClientChannel line = new ClientChannel(ledger, call);
-        opening = Optional.of(line);
+        ClientChannel channel = new ClientChannel(ledger, call);
+        opening = Optional.of(channel);
         // Some sessions are short enough to expire while their client is waiting.
         long entries = draws.chance(0.4) ? draws.logUniform(5, 100) : draws.logUniform(500, 100_000);
         int attempts = draws.nextBoolean() ? 1 : 2 + draws.nextInt(3);
-        var unused = RaftSession.open(line, entries, atOnce(attempts))
+        var unused = RaftSession.open(channel, entries, immediateRetries(attempts))
                 .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.check(() -> {
                     opening = Optional.empty();
                     if (failure == null) {
                         ledger.log(() -> "client " + call.client() + " has session " + session.id() + " for " + entries
                                 + " entries");
                         watch.onOpened(session.id());
-                        held = Optional.of(new Held(session, line, new TreeMap<>()));
+                        openSession = Optional.of(new OpenSession(session, channel, new TreeMap<>()));
                     } else {
-                        requireAnswer(failure);
+                        requireExpectedFailure(failure);
                     }
                     call.done().run();
                 }));
@@ -150,61 +151,66 @@ final class SessionClient {
     }
 
     /** An unanswered request is retried in a later step. */
-    private static SessionRetry atOnce(int attempts) {
+    private static SessionRetry immediateRetries(int attempts) {
         SessionRetry retry = SessionRetry.times(attempts);
-        return (channel, made, failure) ->
-                failure instanceof ClientChannel.NoAnswer ? Optional.empty() : retry.after(channel, made, failure);
+        return (channel, attemptsMade, failure) -> failure instanceof ClientChannel.RequestAbandoned
+                ? Optional.empty()
+                : retry.after(channel, attemptsMade, failure);
     }
 
     /** Proposes a command in the session. */
-    void propose(PendingCommand asked, Call call) {
-        Held current = held.orElseThrow();
-        watch.onProposed(asked.command());
+    void propose(PendingCommand pending, Call call) {
+        OpenSession current = openSession.orElseThrow();
+        watch.onProposed(pending.command());
         boolean waits = !call.draws().chance(0.1);
         long sequence = current.session.nextSequence();
-        current.open.put(sequence, asked);
-        await(current, sequence, current.session.propose(asked.command().clone()), waits ? call : call.without());
+        current.unresolved.put(sequence, pending);
+        await(
+                current,
+                sequence,
+                current.session.propose(pending.command().clone()),
+                waits ? call : call.withoutCompletion());
         if (!waits) {
             call.done().run();
         }
     }
 
-    private void await(Held current, long sequence, CompletableFuture<Applied> answer, Call call) {
+    private void await(OpenSession current, long sequence, CompletableFuture<Applied> answer, Call call) {
         var unused = answer.whenComplete((Applied done, @Nullable Throwable failure) -> ledger.check(() -> {
-            if (!current.line.isGone() && current.open.containsKey(sequence)) {
-                conclude(current, sequence, done, failure);
+            if (!current.channel.hasEnded() && current.unresolved.containsKey(sequence)) {
+                onOutcome(current, sequence, done, failure);
             }
             call.done().run();
         }));
     }
 
-    private void conclude(Held current, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
-        PendingCommand asked = current.asked(sequence);
+    private void onOutcome(OpenSession current, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
+        PendingCommand pending = current.pending(sequence);
         if (failure instanceof UnresolvedCommandException) {
-            listener.onOpen(asked, failure);
+            listener.onUnresolved(pending, failure);
             return;
         }
-        current.open.remove(sequence);
+        current.unresolved.remove(sequence);
         if (done != null) {
-            listener.onDone(asked, done);
+            listener.onDone(pending, done);
         } else if (failure != null) {
             dropIfExpired(current, failure);
-            listener.onFailed(asked, failure);
+            listener.onFailed(pending, failure);
         }
     }
 
     /** Drops an expired session. Its unknown outcomes stay unknown. */
-    private void dropIfExpired(Held current, Throwable failure) {
-        if (failure instanceof SessionExpiredException && held.equals(Optional.of(current))) {
+    private void dropIfExpired(OpenSession current, Throwable failure) {
+        if (failure instanceof SessionExpiredException && openSession.equals(Optional.of(current))) {
             ledger.log(() -> "session " + current.session.id() + " has expired");
             leave(current);
         }
     }
 
-    private void settle(Held current, CompletableFuture<Void> answer, Call call) {
+    private void awaitMaintenance(OpenSession current, CompletableFuture<Void> answer, Call call) {
         var unused = answer.whenComplete((Void done, @Nullable Throwable failure) -> ledger.check(() -> {
             if (failure != null) {
-                requireAnswer(failure);
+                requireExpectedFailure(failure);
                 dropIfExpired(current, failure);
             }
             call.done().run();
@@ -212,56 +218,58 @@ final class SessionClient {
     }
 
     /** Ends the process, and resumes the session in a new one from the saved state. */
-    private void die(Held current, Call call) {
+    private void crashAndResume(OpenSession current, Call call) {
         SortedMap<Long, byte[]> unresolved = current.session.unresolved();
-        if (!unresolved.keySet().equals(current.open.keySet())) {
+        if (!unresolved.keySet().equals(current.unresolved.keySet())) {
             throw new Violation(
                     "R4",
                     "session " + current.session.id() + " reports " + unresolved.keySet()
-                            + " as unresolved, but the client is waiting for " + current.open.keySet());
+                            + " as unresolved, but the client is waiting for " + current.unresolved.keySet());
         }
-        current.line.end();
-        ClientChannel line = new ClientChannel(ledger, call);
-        RaftSession again = RaftSession.resume(
-                line, current.session.id(), current.session.nextSequence(), unresolved, SessionRetry.never());
-        held = Optional.of(new Held(again, line, new TreeMap<>(current.open)));
+        current.channel.end();
+        ClientChannel channel = new ClientChannel(ledger, call);
+        RaftSession resumed = RaftSession.resume(
+                channel, current.session.id(), current.session.nextSequence(), unresolved, SessionRetry.never());
+        openSession = Optional.of(new OpenSession(resumed, channel, new TreeMap<>(current.unresolved)));
     }
 
     /** Sends a completed request again. */
-    private void repeat(Held current, Call call) {
-        current.line
-                .anyAnswered(call.draws())
-                .ifPresent(earlier ->
-                        ask(call, earlier.request(), again -> SessionWatch.requireRepetition(earlier.answer(), again)));
+    private void resendCompleted(OpenSession current, Call call) {
+        current.channel
+                .anyExecuted(call.draws())
+                .ifPresent(earlier -> send(
+                        call,
+                        earlier.request(),
+                        again -> SessionWatch.requireDuplicateAnswer(earlier.answer(), again)));
     }
 
     /** Sends a different command with a used sequence number. */
-    private void reuseNumber(Held current, Call call) {
-        current.line.anyAnswered(call.draws()).ifPresent(earlier -> {
+    private void reuseSequenceNumber(OpenSession current, Call call) {
+        current.channel.anyExecuted(call.draws()).ifPresent(earlier -> {
             long sequence = earlier.sequence();
             byte[] request = new SessionRequest.Command(
                             current.session.id(), sequence, 0, SessionWatch.forbiddenCommand())
                     .encode();
-            ask(call, request, SessionWatch::requireRefusal);
+            send(call, request, SessionWatch::requireRefusal);
         });
     }
 
-    private void ask(Call call, byte[] request, Consumer<SessionAnswer> judge) {
+    private void send(Call call, byte[] request, Consumer<SessionAnswer> check) {
         var unused = call.node()
                 .sessions()
                 .propose(request.clone())
                 .whenComplete((byte[] answer, @Nullable Throwable failure) -> ledger.check(() -> {
                     if (failure == null) {
-                        judge.accept(SessionAnswer.decode(answer));
+                        check.accept(SessionAnswer.decode(answer));
                     } else {
-                        requireAnswer(failure);
+                        requireExpectedFailure(failure);
                     }
                 }));
     }
 
-    private static void requireAnswer(Throwable failure) {
-        if (!(failure instanceof ClientChannel.NoAnswer)) {
-            Ledger.requireAnswer(failure);
+    private static void requireExpectedFailure(Throwable failure) {
+        if (!(failure instanceof ClientChannel.RequestAbandoned)) {
+            Ledger.requireRaftException(failure);
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
 final class SessionWatch {
 
     /** A command that must never be applied. */
-    private static final ByteBuffer NEVER = ByteBuffer.wrap(Registers.put("k0", "never"));
+    private static final ByteBuffer FORBIDDEN = ByteBuffer.wrap(Registers.put("k0", "never"));
 
     private final Set<Long> ids = new HashSet<>(); // these collections are never iterated
     private final Set<ByteBuffer> proposed = new HashSet<>();
@@ -34,7 +34,7 @@ final class SessionWatch {
 
     /** A command that must never be applied, because it is sent with a used sequence number. */
     static ByteBuffer forbiddenCommand() {
-        return NEVER.duplicate();
+        return FORBIDDEN.duplicate();
     }
 
     /** Records the first application of a command. */
@@ -44,7 +44,7 @@ final class SessionWatch {
         if (!proposed.isEmpty() && proposed.contains(bytes) && !applied.add(bytes)) {
             throw new Violation("R4", "a command of a session is applied again: " + describe(command));
         }
-        if (bytes.equals(NEVER)) {
+        if (bytes.equals(FORBIDDEN)) {
             throw new Violation("R4", "a command with a reused sequence number is applied: " + describe(command));
         }
     }
@@ -54,17 +54,18 @@ final class SessionWatch {
     }
 
     /** Checks the reply to a late duplicate: it must not be executed again or get a different result. */
-    static void requireRepetition(SessionAnswer.Executed first, SessionAnswer again) {
-        boolean same = again instanceof SessionAnswer.Executed executed
+    static void requireDuplicateAnswer(SessionAnswer.Executed first, SessionAnswer duplicate) {
+        boolean same = duplicate instanceof SessionAnswer.Executed executed
                 && executed.repeated()
                 && executed.index() == first.index()
                 && executed.term() == first.term()
                 && Arrays.equals(executed.result(), first.result());
-        Optional<SessionRefusal> refusal = refusalOf(again);
+        Optional<SessionRefusal> refusal = refusalOf(duplicate);
         boolean refused = refusal.equals(Optional.of(SessionRefusal.ALREADY_ACKNOWLEDGED))
                 || refusal.equals(Optional.of(SessionRefusal.SESSION_EXPIRED));
         if (!same && !refused) {
-            throw new Violation("R4", "a request was applied at " + first.index() + ", was retried, and got " + again);
+            throw new Violation(
+                    "R4", "a request was applied at " + first.index() + ", was retried, and got " + duplicate);
         }
     }
 

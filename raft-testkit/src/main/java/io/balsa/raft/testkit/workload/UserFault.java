@@ -43,7 +43,7 @@ public final class UserFault extends Violation {
     }
 
     /** Returns this fault with an exception as its cause. */
-    UserFault because(@Nullable Throwable cause) {
+    UserFault withCause(@Nullable Throwable cause) {
         if (cause != null) {
             initCause(cause);
         }

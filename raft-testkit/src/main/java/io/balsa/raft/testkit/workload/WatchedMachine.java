@@ -65,12 +65,12 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
     @Override
     public Optional<SnapshotWriter> snapshot() {
-        return Framed.snapshot(machine, lastIndex);
+        return IndexedSnapshot.snapshot(machine, lastIndex);
     }
 
     @Override
     public void restore(InputStream in) throws IOException {
-        lastIndex = Framed.index(in);
+        lastIndex = IndexedSnapshot.readIndex(in);
         machine.restore(in);
         restoreListener.onRestored(server, machine, lastIndex);
     }

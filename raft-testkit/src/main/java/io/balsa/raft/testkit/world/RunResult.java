@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.workload.Answers;
+import io.balsa.raft.testkit.workload.OutcomeCounts;
 import java.util.Optional;
 
 /**
@@ -25,6 +25,6 @@ public record RunResult(
         long committed,
         int scheduledFaults,
         int crashes,
-        Answers answers,
+        OutcomeCounts answers,
         Coverage coverage,
         Optional<Violation> violation) {}

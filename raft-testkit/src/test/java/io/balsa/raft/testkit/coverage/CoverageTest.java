@@ -42,9 +42,9 @@ class CoverageTest {
     void scalesFloors(long elections, long seeds, boolean missed) {
         coverage.count(Counter.ELECTIONS_WON, elections);
 
-        boolean demanded = 5_000 * seeds >= 5 * 2_000;
+        boolean isEnforced = 5_000 * seeds >= 5 * 2_000;
         assertThat(coverage.missing(seeds).stream().anyMatch(one -> one.counter() == Counter.ELECTIONS_WON))
-                .isEqualTo(missed && demanded);
+                .isEqualTo(missed && isEnforced);
     }
 
     @ParameterizedTest(name = "{0} inconclusive in {1} seeds: missed is {2}")

@@ -37,11 +37,11 @@ class CoverageWatchTest {
     @Test
     @DisplayName("elections won, and as lost every candidacy that ends without a win")
     void elections() {
-        cluster.ready(1, CANDIDATE, 1).becomes().unsynced();
-        cluster.ready(1, CANDIDATE, 2).becomes().unsynced();
-        cluster.ready(1, LEADER, 2).becomes().unsynced();
-        cluster.ready(2, CANDIDATE, 3).becomes().unsynced();
-        cluster.ready(2, FOLLOWER, 3).becomes().unsynced();
+        cluster.ready(1, CANDIDATE, 1).roleChanged().unsynced();
+        cluster.ready(1, CANDIDATE, 2).roleChanged().unsynced();
+        cluster.ready(1, LEADER, 2).roleChanged().unsynced();
+        cluster.ready(2, CANDIDATE, 3).roleChanged().unsynced();
+        cluster.ready(2, FOLLOWER, 3).roleChanged().unsynced();
 
         assertThat(count(Counter.ELECTIONS_WON)).isEqualTo(1);
         assertThat(count(Counter.ELECTIONS_LOST)).isEqualTo(2);
@@ -51,12 +51,12 @@ class CoverageWatchTest {
     @DisplayName("a split vote if a voter had voted for another candidate and the term had no winner")
     void splitVotes() {
         for (long term : new long[] {1, 2}) {
-            cluster.ready(1, CANDIDATE, term).vote(1).becomes().synced();
-            cluster.ready(2, CANDIDATE, term).vote(2).becomes().synced();
+            cluster.ready(1, CANDIDATE, term).vote(1).roleChanged().synced();
+            cluster.ready(2, CANDIDATE, term).vote(2).roleChanged().synced();
             cluster.watch.onSent(new RequestVoteReply(term, N1, N2, false));
             cluster.watch.onSent(new RequestVoteReply(term, N2, N1, false));
         }
-        cluster.ready(1, LEADER, 2).becomes().unsynced();
+        cluster.ready(1, LEADER, 2).roleChanged().unsynced();
         cluster.watch.onSent(new RequestVoteReply(2, N3, N2, false)); // because its log is longer: it has not voted
         cluster.watch.finish();
 
@@ -66,10 +66,10 @@ class CoverageWatchTest {
     @Test
     @DisplayName("a leader that steps down in its own term as a CheckQuorum step-down")
     void checkQuorum() {
-        cluster.ready(1, LEADER, 1).becomes().unsynced();
-        cluster.ready(1, FOLLOWER, 1).becomes().unsynced();
-        cluster.ready(2, LEADER, 2).becomes().unsynced();
-        cluster.ready(2, FOLLOWER, 3).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
+        cluster.ready(1, FOLLOWER, 1).roleChanged().unsynced();
+        cluster.ready(2, LEADER, 2).roleChanged().unsynced();
+        cluster.ready(2, FOLLOWER, 3).roleChanged().unsynced();
 
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isEqualTo(1);
     }
@@ -78,25 +78,25 @@ class CoverageWatchTest {
     @DisplayName("a leader change with proposals in flight, whether the old leader crashed, stepped down or continues")
     void changesInFlight() {
         cluster.ready(1, LEADER, 1)
-                .becomes()
-                .note(new Notice.Appended(1, 1, 1, 2))
+                .roleChanged()
+                .notice(new Notice.Appended(1, 1, 1, 2))
                 .unsynced();
         cluster.ready(2, LEADER, 2)
-                .becomes()
-                .note(new Notice.Appended(1, 3, 2, 1))
+                .roleChanged()
+                .notice(new Notice.Appended(1, 3, 2, 1))
                 .unsynced(); // server 1 keeps leading
         cluster.watch.onCrash(N2);
         cluster.ready(3, LEADER, 3)
-                .becomes()
-                .note(new Notice.Appended(1, 4, 3, 1))
+                .roleChanged()
+                .notice(new Notice.Appended(1, 4, 3, 1))
                 .unsynced(); // 2 has crashed
         cluster.ready(3, LEADER, 3).commit(4).unsynced();
         cluster.ready(4, LEADER, 4)
-                .becomes()
-                .note(new Notice.Appended(1, 5, 4, 1))
+                .roleChanged()
+                .notice(new Notice.Appended(1, 5, 4, 1))
                 .unsynced(); // nothing was in flight
-        cluster.ready(4, FOLLOWER, 5).becomes().unsynced();
-        cluster.ready(5, LEADER, 6).becomes().unsynced(); // 4 has stepped down
+        cluster.ready(4, FOLLOWER, 5).roleChanged().unsynced();
+        cluster.ready(5, LEADER, 6).roleChanged().unsynced(); // 4 has stepped down
 
         assertThat(count(Counter.LEADER_CHANGES_IN_FLIGHT)).isEqualTo(3);
     }
@@ -198,7 +198,7 @@ class CoverageWatchTest {
     @Test
     @DisplayName("leader pauses longer than the followers' election timeout")
     void pauses() {
-        cluster.ready(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
         cluster.watch.onPaused(N1, TIMEOUT);
         cluster.watch.onPaused(N2, TIMEOUT + 1);
         cluster.watch.onPaused(N1, TIMEOUT + 1);

@@ -51,7 +51,7 @@ class MembershipCountsTest {
         return ids;
     }
 
-    private static EntryRun change(long index, long term, Membership membership) {
+    private static EntryRun membershipEntry(long index, long term, Membership membership) {
         return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }
 
@@ -62,14 +62,14 @@ class MembershipCountsTest {
     @Test
     @DisplayName("single-voter changes, promotions and demotions, but not the recording of a store id")
     void simple() {
-        cluster.ready(1, LEADER, 1).becomes().unsynced();
+        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
         Membership learner = members(ALL, NONE, new long[] {6});
-        commits(1, 1, change(1, 1, learner));
-        commits(1, 1, change(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NONE, NONE)));
-        commits(1, 1, change(3, 1, learner));
-        SortedMap<NodeId, Member> named = new TreeMap<>();
-        learner.members().forEach((id, member) -> named.put(id, member.withStore(id.value())));
-        commits(1, 1, change(4, 1, new Membership(named, learner.voters(), ids(), learner.learners())));
+        commits(1, 1, membershipEntry(1, 1, learner));
+        commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NONE, NONE)));
+        commits(1, 1, membershipEntry(3, 1, learner));
+        SortedMap<NodeId, Member> withStoreIds = new TreeMap<>();
+        learner.members().forEach((id, member) -> withStoreIds.put(id, member.withStore(id.value())));
+        commits(1, 1, membershipEntry(4, 1, new Membership(withStoreIds, learner.voters(), ids(), learner.learners())));
 
         assertThat(count(Counter.SIMPLE_CHANGES)).isEqualTo(3);
         assertThat(count(Counter.LEARNERS_PROMOTED)).isEqualTo(1);
@@ -79,20 +79,20 @@ class MembershipCountsTest {
     @Test
     @DisplayName("joint phases, and those that outlived their leader")
     void joint() {
-        cluster.ready(1, LEADER, 1).becomes().unsynced();
-        commits(1, 1, change(1, 1, members(new long[] {1, 2, 3}, ALL, new long[] {4, 5})));
-        commits(1, 1, change(2, 1, members(new long[] {1, 2, 3}, NONE, new long[] {4, 5})));
+        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
+        commits(1, 1, membershipEntry(1, 1, members(new long[] {1, 2, 3}, ALL, new long[] {4, 5})));
+        commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3}, NONE, new long[] {4, 5})));
         assertThat(count(Counter.JOINT_SURVIVED)).isZero();
 
-        EntryRun joint = change(3, 1, members(ALL, new long[] {1, 2, 3}, NONE));
+        EntryRun joint = membershipEntry(3, 1, members(ALL, new long[] {1, 2, 3}, NONE));
         commits(1, 1, joint);
         cluster.ready(2, LEADER, 2)
-                .becomes()
+                .roleChanged()
                 .append(entries(1, 2, 1))
                 .append(joint)
                 .commit(3)
                 .unsynced();
-        commits(2, 2, change(4, 2, members(ALL, NONE, NONE)));
+        commits(2, 2, membershipEntry(4, 2, members(ALL, NONE, NONE)));
 
         assertThat(count(Counter.JOINT_ENTERED)).isEqualTo(2);
         assertThat(count(Counter.JOINT_LEFT)).isEqualTo(2);
@@ -105,19 +105,19 @@ class MembershipCountsTest {
     @Test
     @DisplayName("leaders that removed themselves, and removed servers that keep campaigning")
     void removed() {
-        cluster.ready(1, LEADER, 1).becomes().unsynced();
-        EntryRun removal = change(1, 1, members(new long[] {2, 3, 4, 5}, NONE, NONE));
+        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
+        EntryRun removal = membershipEntry(1, 1, members(new long[] {2, 3, 4, 5}, NONE, NONE));
         cluster.ready(1, LEADER, 1).append(removal).unsynced();
-        PreVote question = new PreVote(1, NodeId.of(1), NodeId.of(2), new LogPosition(1, 1));
-        cluster.ready(1, LEADER, 1).send(question).unsynced(); // not committed yet
+        PreVote preVote = new PreVote(1, NodeId.of(1), NodeId.of(2), new LogPosition(1, 1));
+        cluster.ready(1, LEADER, 1).send(preVote).unsynced(); // not committed yet
         assertThat(count(Counter.REMOVED_SHOUTED)).isZero();
 
-        cluster.ready(1, LEARNER, 1).commit(1).becomes().unsynced();
+        cluster.ready(1, LEARNER, 1).commit(1).roleChanged().unsynced();
         assertThat(count(Counter.LEADERS_REMOVED)).isEqualTo(1);
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isZero();
 
-        cluster.ready(1, FOLLOWER, 1).commit(1).send(question).send(question).unsynced();
-        cluster.ready(6, FOLLOWER, 1).send(question).unsynced(); // never was a member
+        cluster.ready(1, FOLLOWER, 1).commit(1).send(preVote).send(preVote).unsynced();
+        cluster.ready(6, FOLLOWER, 1).send(preVote).unsynced(); // never was a member
         assertThat(count(Counter.REMOVED_SHOUTED)).isEqualTo(1);
     }
 
@@ -126,7 +126,7 @@ class MembershipCountsTest {
     void truncated() {
         cluster.ready(1, FOLLOWER, 1)
                 .append(entries(1, 1, 1))
-                .append(change(2, 1, members(ALL, NONE, new long[] {6})))
+                .append(membershipEntry(2, 1, members(ALL, NONE, new long[] {6})))
                 .append(entries(3, 4, 1))
                 .unsynced();
         cluster.ready(1, FOLLOWER, 2).append(entries(4, 4, 2)).unsynced();
@@ -141,9 +141,9 @@ class MembershipCountsTest {
     @DisplayName("transfers that succeeded or timed out, but no other refusals")
     void transfers() {
         cluster.ready(1, FOLLOWER, 1)
-                .note(new Notice.TransferDone(1, NodeId.of(2)))
-                .note(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
-                .note(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
+                .notice(new Notice.TransferDone(1, NodeId.of(2)))
+                .notice(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
+                .notice(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
                 .unsynced();
 
         assertThat(count(Counter.TRANSFERS)).isEqualTo(1);

@@ -45,7 +45,7 @@ class SnapshotCountsTest {
     /** Server 1 leads term 1 and has committed up to this index. */
     private void committed(long index) {
         cluster.ready(1, LEADER, 1)
-                .becomes()
+                .roleChanged()
                 .append(entries(1, index, 1))
                 .commit(index)
                 .unsynced();
@@ -156,13 +156,13 @@ class SnapshotCountsTest {
 
     @Test
     @DisplayName("crashes between a durable snapshot and the pending log truncation")
-    void beforeTheCut() {
+    void beforeTruncation() {
         long kept = RaftConfig.defaults().snapshots().trailingEntries();
         committed(kept + 9);
         SnapshotInfo snapshot = snapshot(kept + 9, 1);
         cluster.watch.onSnapshotPublished(N1, snapshot);
         cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, kept, 0));
-        cluster.ready(1, LEADER, 1).drop(9).commit(kept + 9).unsynced();
+        cluster.ready(1, LEADER, 1).compactTo(9).commit(kept + 9).unsynced();
         assertThat(cluster.watch.isBeforeLogCut(N1)).isTrue();
         cluster.watch.onLogCut(N1);
         cluster.watch.onCrash(N1);

@@ -33,28 +33,28 @@ final class WatchedCluster {
 
     final CoverageWatch watch;
     final Membership membership;
-    private final long[] numbers = new long[8];
+    private final long[] readyNumbers = new long[8];
 
     WatchedCluster() {
         membership = Membership.ofVoters(LongStream.rangeClosed(1, 5)
                 .mapToObj(id -> Member.of(id, "watched:" + id))
                 .toList());
-        watch = new CoverageWatch(membership, RaftConfig.defaults(), numbers.length - 1);
+        watch = new CoverageWatch(membership, RaftConfig.defaults(), readyNumbers.length - 1);
         for (NodeId id : membership.members().keySet()) {
             starts(id.value(), HardState.INITIAL);
         }
     }
 
     /** Starts a server with this stored state. */
-    void starts(long id, HardState state, EntryRun... found) {
-        LogPosition last = found.length == 0 ? LogPosition.ZERO : found[found.length - 1].lastPosition();
-        starts(id, state, LogPosition.ZERO, last, Optional.empty(), found);
+    void starts(long id, HardState state, EntryRun... entries) {
+        LogPosition last = entries.length == 0 ? LogPosition.ZERO : entries[entries.length - 1].lastPosition();
+        starts(id, state, LogPosition.ZERO, last, Optional.empty(), entries);
     }
 
     /** Starts a server with a snapshot and these entries after it. */
-    void startsAfter(long id, SnapshotInfo snapshot, HardState state, EntryRun... found) {
-        LogPosition last = found.length == 0 ? snapshot.last() : found[found.length - 1].lastPosition();
-        starts(id, state, snapshot.last(), last, Optional.of(snapshot), found);
+    void startsAfter(long id, SnapshotInfo snapshot, HardState state, EntryRun... entries) {
+        LogPosition last = entries.length == 0 ? snapshot.last() : entries[entries.length - 1].lastPosition();
+        starts(id, state, snapshot.last(), last, Optional.of(snapshot), entries);
     }
 
     private void starts(
@@ -63,12 +63,12 @@ final class WatchedCluster {
             LogPosition base,
             LogPosition last,
             Optional<SnapshotInfo> snapshot,
-            EntryRun... found) {
+            EntryRun... entries) {
         NodeIdentity identity = new NodeIdentity("watched", NodeId.of(id), id);
         watch.onStart(
                 NodeId.of(id),
                 new StoredState(identity, membership, state, base, last, List.of(), List.of(), snapshot),
-                List.of(found));
+                List.of(entries));
     }
 
     long count(Counter counter) {
@@ -102,12 +102,12 @@ final class WatchedCluster {
             this.term = term;
         }
 
-        ReadyBuilder becomes() {
+        ReadyBuilder roleChanged() {
             notices.add(new Notice.RoleChanged(role, term, Optional.empty()));
             return this;
         }
 
-        ReadyBuilder note(Notice notice) {
+        ReadyBuilder notice(Notice notice) {
             notices.add(notice);
             return this;
         }
@@ -132,7 +132,7 @@ final class WatchedCluster {
             return this;
         }
 
-        ReadyBuilder drop(long index) {
+        ReadyBuilder compactTo(long index) {
             snapshots = new SnapshotWork(Optional.empty(), Optional.empty(), index);
             return this;
         }
@@ -143,7 +143,7 @@ final class WatchedCluster {
         }
 
         void unsynced() {
-            long number = ++numbers[(int) id.value()];
+            long number = ++readyNumbers[(int) id.value()];
             watch.onReady(
                     id,
                     new Ready(
@@ -161,7 +161,7 @@ final class WatchedCluster {
 
         void synced() {
             unsynced();
-            watch.onDurable(id, numbers[(int) id.value()]);
+            watch.onDurable(id, readyNumbers[(int) id.value()]);
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.function.LongFunction;
  */
 public final class FolderFirstLoader extends URLClassLoader {
 
-    private static final String OURS = "io.balsa.";
+    private static final String PROJECT_PREFIX = "io.balsa.";
 
     /** A loader that prefers the classes in these folders. */
     public FolderFirstLoader(Path... folders) {
@@ -52,7 +52,7 @@ public final class FolderFirstLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(OURS)) {
+        if (!name.startsWith(PROJECT_PREFIX)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -34,14 +34,14 @@ final class Killers {
 
     /** Reads the file; a missing file gives an empty result. */
     static Killers read(Path file) throws IOException {
-        Killers read = new Killers(file);
+        Killers result = new Killers(file);
         List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of(HEADER);
         for (String line : lines.subList(1, lines.size())) {
             String[] cells = line.split(",", -1);
             Optional<Long> seed = cells[1].isEmpty() ? Optional.empty() : Optional.of(Long.parseLong(cells[1]));
-            read.killers.put(cells[0], new Killer(seed, cells[2]));
+            result.killers.put(cells[0], new Killer(seed, cells[2]));
         }
-        return read;
+        return result;
     }
 
     /** The names of all mutants in the file, killed or not. */
@@ -88,7 +88,8 @@ final class Killers {
         for (Mutant mutant : mutants) {
             Killer killer = of(mutant);
             String caught = killer.seed.isEmpty() ? "**nothing yet**" : killer.invariant;
-            table.add("| " + String.join(" | ", mutant.name(), mutant.of("bug"), mutant.of("breaks"), caught) + " |");
+            table.add("| " + String.join(" | ", mutant.name(), mutant.header("bug"), mutant.header("breaks"), caught)
+                    + " |");
         }
         table.add("");
         List<String> written = new ArrayList<>(lines.subList(0, begin + 1));

@@ -74,18 +74,18 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
     }
 
     /** Whether one of these comma-separated numbers, like {@code 44} or {@code 44b}, means this mutant; all if empty. */
-    boolean isMeantBy(String numbers) {
+    boolean isSelectedBy(String numbers) {
         String number = name.substring(0, name.indexOf('-'));
         return numbers.isBlank()
                 || Stream.of(numbers.split(","))
                         .map(String::strip)
-                        .anyMatch(meant -> number.equals(meant)
-                                || number.replaceAll("[a-z]", "").equals(meant));
+                        .anyMatch(selected -> number.equals(selected)
+                                || number.replaceAll("[a-z]", "").equals(selected));
     }
 
     /** The seeds of a search: {@code from}, then those after it whose plan suits this mutant. */
     List<Long> seeds(long from, int count) {
-        if (of("needs").equals("HOSTS")) {
+        if (header("needs").equals("HOSTS")) {
             return LongStream.iterate(-Math.abs(from), seed -> seed - 1)
                     .limit(count)
                     .boxed()
@@ -100,23 +100,25 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
 
     private boolean suits(long seed) {
         Plan plan = Plan.of(seed);
-        boolean isLongAndCalm = plan.isGentle() || plan.timing().checksStability();
-        if (isLongAndCalm && !of("breaks").contains("L4") && !of("breaks").contains("L6")) {
+        boolean isLongWithFewFaults = plan.isGentle() || plan.timing().checksStability();
+        if (isLongWithFewFaults
+                && !header("breaks").contains("L4")
+                && !header("breaks").contains("L6")) {
             return false; // costs several other seeds, for the sake of those two invariants
         }
-        String needs = of("needs");
+        String needs = header("needs");
         if (needs.isEmpty()) {
             return true;
         }
         if (Stream.of(Trait.values()).anyMatch(trait -> trait.name().equals(needs))) {
             return plan.has(Trait.valueOf(needs));
         }
-        return Stream.of(ActionKind.values()).anyMatch(act -> act.name().equals(needs))
+        return Stream.of(ActionKind.values()).anyMatch(kind -> kind.name().equals(needs))
                 ? plan.operatorProfile().actionKinds().contains(ActionKind.valueOf(needs))
                 : plan.faults().contains(Fault.valueOf(needs));
     }
 
-    String of(String line) {
-        return header.getOrDefault(line, "");
+    String header(String key) {
+        return header.getOrDefault(key, "");
     }
 }

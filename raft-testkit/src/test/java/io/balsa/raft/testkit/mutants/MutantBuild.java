@@ -43,7 +43,7 @@ final class MutantBuild {
         Path folder = target.resolve(mutant.name());
         Path classes = folder.resolve("classes");
         try {
-            empty(folder);
+            deleteRecursively(folder);
             Files.createDirectories(classes);
             List<Path> sources = new ArrayList<>();
             for (Map.Entry<Sources.Source, String> file :
@@ -62,7 +62,7 @@ final class MutantBuild {
         }
     }
 
-    private static void empty(Path folder) throws IOException {
+    private static void deleteRecursively(Path folder) throws IOException {
         if (Files.exists(folder)) {
             try (Stream<Path> old = Files.walk(folder)) {
                 for (Path path : old.sorted(Comparator.reverseOrder()).toList()) {

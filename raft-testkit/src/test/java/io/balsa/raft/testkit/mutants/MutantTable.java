@@ -22,20 +22,20 @@ class MutantTable {
     @Test
     @DisplayName("are all killed within their seed budget")
     void all() throws IOException, InterruptedException {
-        List<Mutant> mutants = Mutant.allIn(MutantFarm.PATCHES);
-        Killers recorded = Killers.read(MutantFarm.KILLERS);
-        Killers refreshed = Killers.read(MutantFarm.KILLERS);
+        List<Mutant> mutants = Mutant.allIn(MutantRunner.PATCHES);
+        Killers recorded = Killers.read(MutantRunner.KILLERS);
+        Killers refreshed = Killers.read(MutantRunner.KILLERS);
         List<Mutant> chosen = mutants.stream()
-                .filter(mutant -> ONLY.equals(OPEN) ? recorded.of(mutant).seed().isEmpty() : mutant.isMeantBy(ONLY))
+                .filter(mutant -> ONLY.equals(OPEN) ? recorded.of(mutant).seed().isEmpty() : mutant.isSelectedBy(ONLY))
                 .toList();
         assertThat(chosen).as("mutants chosen by '%s'", ONLY).isNotEmpty();
         ToLongFunction<Mutant> first = mutant -> Long.getLong("mutants.from", recorded.firstSeed(mutant));
 
-        List<String> survivors = MutantFarm.hunt(chosen, first, (mutant, kill) -> {
+        List<String> survivors = MutantRunner.killAll(chosen, first, (mutant, kill) -> {
             System.out.printf(
                     "%s: seed %d (+%d): %.160s%n",
                     mutant.name(), kill.seed(), kill.seed() - first.applyAsLong(mutant), kill.message());
-            if (MutantFarm.ASSERTIONS) {
+            if (MutantRunner.ASSERTIONS) {
                 save(refreshed, mutant, kill, mutants);
             }
         });
@@ -48,7 +48,7 @@ class MutantTable {
         killers.put(mutant, new Killers.Killer(Optional.of(kill.seed()), kill.invariant()));
         try {
             killers.write(mutants);
-            killers.writeTable(MutantFarm.DOCUMENT, mutants);
+            killers.writeTable(MutantRunner.DOCUMENT, mutants);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

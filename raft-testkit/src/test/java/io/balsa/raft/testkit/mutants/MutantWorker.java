@@ -18,8 +18,8 @@ final class MutantWorker {
     /** Works until its input ends. */
     public static void main(String[] arguments) throws Exception {
         // Exit with the parent, since nothing else would stop a mutant that spins.
-        ProcessHandle.current().parent().ifPresent(asking -> {
-            var unused = asking.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        ProcessHandle.current().parent().ifPresent(parent -> {
+            var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
         PrintStream out = System.out;
         System.setOut(System.err); // keeps other output out of the replies
@@ -40,11 +40,11 @@ final class MutantWorker {
     }
 
     private static void search(LongFunction<String> trial, String[] seeds, PrintStream out) {
-        boolean green = true;
-        for (int i = 0; green && i < seeds.length; i++) {
+        boolean passed = true;
+        for (int i = 0; passed && i < seeds.length; i++) {
             long seed = Long.parseLong(seeds[i]);
             String verdict = trial.apply(seed);
-            green = verdict.isEmpty();
+            passed = verdict.isEmpty();
             out.println(seed + "\t" + verdict.replaceAll("[\\r\\n]+", " "));
             out.flush();
         }

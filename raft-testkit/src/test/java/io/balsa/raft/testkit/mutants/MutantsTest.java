@@ -29,8 +29,8 @@ class MutantsTest {
     @DisplayName("kills one mutant for each invariant that a mutant breaks")
     void killsOneForEachInvariant() throws IOException, InterruptedException {
         Map<String, Mutant> first = new TreeMap<>();
-        for (Mutant mutant : Mutant.allIn(MutantFarm.PATCHES)) {
-            first.putIfAbsent(mutant.of("breaks").split(", ", -1)[0], mutant);
+        for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {
+            first.putIfAbsent(mutant.header("breaks").split(", ", -1)[0], mutant);
         }
 
         assertThat(survivors(first.values())).isEmpty();
@@ -40,12 +40,12 @@ class MutantsTest {
     @Test
     @DisplayName("kills every mutant")
     void killsAll() throws IOException, InterruptedException {
-        assertThat(survivors(Mutant.allIn(MutantFarm.PATCHES))).isEmpty();
+        assertThat(survivors(Mutant.allIn(MutantRunner.PATCHES))).isEmpty();
     }
 
     private static List<String> survivors(Collection<Mutant> mutants) throws IOException, InterruptedException {
-        Killers killers = Killers.read(MutantFarm.KILLERS);
-        return MutantFarm.hunt(List.copyOf(mutants), killers::firstSeed, (mutant, kill) -> {
+        Killers killers = Killers.read(MutantRunner.KILLERS);
+        return MutantRunner.killAll(List.copyOf(mutants), killers::firstSeed, (mutant, kill) -> {
             if (kill.seed() != killers.firstSeed(mutant)) {
                 System.out.printf(
                         "%s: the recorded seed is stale, seed %d kills it; see docs/simulation.md%n",
@@ -57,7 +57,7 @@ class MutantsTest {
     @Test
     @DisplayName("can still apply every mutant's patch")
     void canBePlanted() throws IOException {
-        Sources sources = new Sources(MutantFarm.ROOT);
+        Sources sources = new Sources(MutantRunner.ROOT);
 
         assertThat(failures(mutant -> () -> mutant.patch().applyTo(sources))).isEmpty();
     }
@@ -66,14 +66,14 @@ class MutantsTest {
     @Test
     @DisplayName("compiles with each mutant")
     void compiles() throws IOException {
-        MutantBuild build = new MutantBuild(MutantFarm.ROOT, MutantFarm.TARGET);
+        MutantBuild build = new MutantBuild(MutantRunner.ROOT, MutantRunner.TARGET);
 
         assertThat(failures(mutant -> () -> build.build(mutant))).isEmpty();
     }
 
     private static List<String> failures(Function<Mutant, ThrowingCallable> check) throws IOException {
         List<String> failures = new ArrayList<>();
-        for (Mutant mutant : Mutant.allIn(MutantFarm.PATCHES)) {
+        for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {
             Throwable failure = catchThrowable(check.apply(mutant));
             if (failure != null) {
                 failures.add(mutant.name() + ": " + failure.getMessage());
@@ -86,8 +86,8 @@ class MutantsTest {
     @Test
     @DisplayName("continues with the next seeds when the recorded one no longer kills")
     void continuesFromStaleSeed() throws IOException, InterruptedException {
-        List<Mutant> ofLeases = Mutant.allIn(MutantFarm.PATCHES).stream()
-                .filter(mutant -> mutant.isMeantBy("45e"))
+        List<Mutant> leaseMutants = Mutant.allIn(MutantRunner.PATCHES).stream()
+                .filter(mutant -> mutant.isSelectedBy("45e"))
                 .toList();
         long withoutLeases = LongStream.iterate(1, seed -> seed + 1)
                 .filter(seed -> !Plan.of(seed).config().leaseReads())
@@ -96,7 +96,7 @@ class MutantsTest {
         AtomicLong killer = new AtomicLong();
 
         List<String> survivors =
-                MutantFarm.hunt(ofLeases, mutant -> withoutLeases, (mutant, kill) -> killer.set(kill.seed()));
+                MutantRunner.killAll(leaseMutants, mutant -> withoutLeases, (mutant, kill) -> killer.set(kill.seed()));
 
         assertThat(survivors).isEmpty();
         assertThat(killer).hasValueGreaterThan(withoutLeases);
@@ -106,9 +106,9 @@ class MutantsTest {
     @Test
     @DisplayName("finds nothing in unmodified code")
     void passesWithoutAMutation() throws IOException, InterruptedException {
-        Path classes = MutantFarm.noClasses();
+        Path classes = MutantRunner.emptyClassFolder();
 
-        List<Optional<Search.Kill>> found = MutantFarm.forEach(
+        List<Optional<Search.Kill>> found = MutantRunner.forEach(
                 List.of(1L, 1_000_001L),
                 (search, seed) -> search.search(classes, Search.Loading.NEW_LOADER, List.of(seed, seed + 1, seed + 2)));
 
@@ -117,23 +117,23 @@ class MutantsTest {
 
     @Test
     @DisplayName("has a recorded seed for every mutant")
-    void everyMutantIsDescribed() throws IOException {
-        Killers killers = Killers.read(MutantFarm.KILLERS);
+    void everyMutantHasASeed() throws IOException {
+        Killers killers = Killers.read(MutantRunner.KILLERS);
 
-        List<String> unseen = Mutant.allIn(MutantFarm.PATCHES).stream()
+        List<String> withoutSeed = Mutant.allIn(MutantRunner.PATCHES).stream()
                 .filter(mutant -> killers.of(mutant).seed().isEmpty())
                 .map(Mutant::name)
                 .toList();
 
-        assertThat(unseen).isEmpty();
+        assertThat(withoutSeed).isEmpty();
     }
 
     @Test
     @DisplayName("lists exactly the existing mutants in killers.csv")
     void listsEveryMutant() throws IOException {
-        List<String> planted =
-                Mutant.allIn(MutantFarm.PATCHES).stream().map(Mutant::name).toList();
+        List<String> existing =
+                Mutant.allIn(MutantRunner.PATCHES).stream().map(Mutant::name).toList();
 
-        assertThat(Killers.read(MutantFarm.KILLERS).names()).isEqualTo(planted);
+        assertThat(Killers.read(MutantRunner.KILLERS).names()).isEqualTo(existing);
     }
 }

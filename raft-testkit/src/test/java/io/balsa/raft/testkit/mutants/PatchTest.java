@@ -74,9 +74,9 @@ class PatchTest {
     @Test
     @DisplayName("yields the same code after every comment is reworded, every line rewrapped and every class moved")
     void survivesInEveryMutant() throws IOException {
-        Sources original = new Sources(MutantFarm.ROOT);
+        Sources original = new Sources(MutantRunner.ROOT);
         Map<Patch, Map<Sources.Source, String>> expected = new LinkedHashMap<>();
-        for (Mutant mutant : Mutant.allIn(MutantFarm.PATCHES)) {
+        for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {
             expected.put(mutant.patch(), mutant.patch().applyTo(original));
         }
         for (Sources.Source source : expected.values().stream()

@@ -34,18 +34,18 @@ final class Search implements Closeable {
         NEW_LOADER
     }
 
-    /** Reported instead of an invariant if a run does not end within {@link #SECONDS_OF_A_SEED}. */
+    /** Reported instead of an invariant if a run does not end within {@link #SEED_TIMEOUT_SECONDS}. */
     static final String HUNG = "hung";
 
     /** How long a seed may take before it counts as hung; a healthy one takes about one. */
-    static final int SECONDS_OF_A_SEED = Integer.getInteger("mutants.hung", 60);
+    static final int SEED_TIMEOUT_SECONDS = Integer.getInteger("mutants.hung", 60);
 
     private static final String END = "";
 
     private final Path errors;
 
     private Optional<Process> worker = Optional.empty();
-    private LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private LinkedBlockingQueue<String> replies = new LinkedBlockingQueue<>();
 
     /** A search whose workers write their errors to this file. */
     Search(Path errors) {
@@ -61,16 +61,16 @@ final class Search implements Closeable {
             requests.write(classes.toAbsolutePath() + "\t" + loading + "\t" + request + "\n");
             requests.flush();
             for (long seed : seeds) {
-                String answer = answers.poll(SECONDS_OF_A_SEED, TimeUnit.SECONDS);
-                if (answer == null || answer.equals(END)) {
+                String reply = replies.poll(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                if (reply == null || reply.equals(END)) {
                     close();
-                    if (answer != null) { // a mutant's own errors are caught, so this is no kill
+                    if (reply != null) { // a mutant's own errors are caught, so this is no kill
                         throw new IllegalStateException(
                                 "the worker died at seed " + seed + " of " + classes + "; see " + errors);
                     }
-                    return Optional.of(new Kill(seed, HUNG, "no end after " + SECONDS_OF_A_SEED + " s"));
+                    return Optional.of(new Kill(seed, HUNG, "no end after " + SEED_TIMEOUT_SECONDS + " s"));
                 }
-                String[] parts = answer.split("\t", 3);
+                String[] parts = reply.split("\t", 3);
                 if (parts.length == 3) {
                     return Optional.of(new Kill(seed, parts[1], parts[2]));
                 }
@@ -96,29 +96,29 @@ final class Search implements Closeable {
         command.addAll(List.of("-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
         Files.createDirectories(errors.resolveSibling("."));
         command.add("-javaagent:" + HotSwap.writeAgent(Path.of(errors + ".jar")));
-        command.add(MutantFarm.ASSERTIONS ? "-ea" : "-da");
+        command.add(MutantRunner.ASSERTIONS ? "-ea" : "-da");
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), MutantWorker.class.getName()));
         Process started = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                 .start();
-        LinkedBlockingQueue<String> fresh = new LinkedBlockingQueue<>();
-        Thread reader = new Thread(() -> read(started, fresh), "answers of a worker");
+        LinkedBlockingQueue<String> newReplies = new LinkedBlockingQueue<>();
+        Thread reader = new Thread(() -> read(started, newReplies), "answers of a worker");
         reader.setDaemon(true);
         reader.start();
-        answers = fresh;
+        replies = newReplies;
         worker = Optional.of(started);
         return started;
     }
 
-    private static void read(Process process, LinkedBlockingQueue<String> answers) {
+    private static void read(Process process, LinkedBlockingQueue<String> replies) {
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            in.lines().forEach(answers::add);
+            in.lines().forEach(replies::add);
         } catch (IOException | UncheckedIOException e) {
-            answers.add(END); // the worker was killed while writing
+            replies.add(END); // the worker was killed while writing
             return;
         }
-        answers.add(END);
+        replies.add(END);
     }
 
     @Override

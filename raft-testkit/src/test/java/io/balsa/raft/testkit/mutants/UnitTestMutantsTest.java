@@ -19,14 +19,14 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Checks the mutants whose header names a test of this module, raft-core or raft-remote instead of an invariant. */
 class UnitTestMutantsTest {
-    private static final Path PATCHES = MutantFarm.PATCHES.resolve("by-test");
+    private static final Path PATCHES = MutantRunner.PATCHES.resolve("by-test");
     private static final Path CORE_TESTS =
-            MutantFarm.ROOT.resolve(System.getProperty("mutants.coreTests", "raft-core/target/test-classes"));
-    private static final Path REMOTE = MutantFarm.ROOT.resolve("raft-remote/target");
+            MutantRunner.ROOT.resolve(System.getProperty("mutants.coreTests", "raft-core/target/test-classes"));
+    private static final Path REMOTE = MutantRunner.ROOT.resolve("raft-remote/target");
 
     @Test
     void everyPatchApplies() throws IOException {
-        Sources sources = new Sources(MutantFarm.ROOT);
+        Sources sources = new Sources(MutantRunner.ROOT);
 
         assertThat(Mutant.allIn(PATCHES))
                 .isNotEmpty()
@@ -37,11 +37,11 @@ class UnitTestMutantsTest {
     @Tag("soak")
     @TestFactory
     Stream<DynamicTest> theNamedTestFailsOnlyWithItsMutant() throws IOException {
-        MutantBuild build = new MutantBuild(MutantFarm.ROOT, MutantFarm.TARGET);
+        MutantBuild build = new MutantBuild(MutantRunner.ROOT, MutantRunner.TARGET);
         return Mutant.allIn(PATCHES).stream()
                 .filter(mutant -> mutant.name().startsWith(System.getProperty("mutants.only", "")))
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
-                    assertThat(failures(mutant, MutantFarm.noClasses()))
+                    assertThat(failures(mutant, MutantRunner.emptyClassFolder()))
                             .as("without %s", mutant.name())
                             .isEmpty();
                     assertThat(failures(mutant, build.build(mutant)))
@@ -52,14 +52,14 @@ class UnitTestMutantsTest {
     }
 
     private static List<Throwable> failures(Mutant mutant, Path classes) throws ClassNotFoundException {
-        String[] name = mutant.of("breaks").split("#", 2);
+        String[] name = mutant.header("breaks").split("#", 2);
         try (FolderFirstLoader loader =
                 new FolderFirstLoader(classes, CORE_TESTS, REMOTE.resolve("classes"), REMOTE.resolve("test-classes"))) {
             Class<?> test = loader.loadClass("io.balsa.raft." + name[0]);
             Method method = Stream.of(test.getDeclaredMethods())
                     .filter(declared -> declared.getName().equals(name[1]))
                     .findFirst()
-                    .orElseThrow(() -> new AssertionError("there is no test " + mutant.of("breaks")));
+                    .orElseThrow(() -> new AssertionError("there is no test " + mutant.header("breaks")));
             SummaryGeneratingListener listener = new SummaryGeneratingListener();
             LauncherFactory.create()
                     .execute(

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -14,33 +14,33 @@ import org.junit.jupiter.api.Test;
 @DisplayName("D9: entries that a follower acknowledged")
 class AcknowledgedTailTest {
 
-    private final Stage stage = Stage.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
     @BeforeEach
     void acknowledgesFour() {
-        stage.elect(N1, 1, N1, N2);
-        stage.replicate(Stage.noOp(1, 1), N2);
-        stage.replicate(entries(2, 4, 1), N1, N2);
-        stage.oracle.onSent(new AppendEntriesAccepted(1, N2, N1, 4));
+        cluster.elect(N1, 1, N1, N2);
+        cluster.replicate(ScriptedCluster.noOp(1, 1), N2);
+        cluster.replicate(entries(2, 4, 1), N1, N2);
+        cluster.oracle.onSent(new AppendEntriesAccepted(1, N2, N1, 4));
     }
 
     @Test
     @DisplayName("are not cut by a late request of the same leader")
     void lateRequest() {
-        assertViolates("D9", () -> stage.step(N2).appends(entries(2, 3, 1)).unsynced());
+        assertViolates("D9", () -> cluster.step(N2).appends(entries(2, 3, 1)).unsynced());
     }
 
     @Test
     @DisplayName("are not dropped after a restart in the same term")
     void afterRestart() {
-        stage.restarts(N2, Stage.state(1, N1), Stage.noOp(1, 1), entries(2, 4, 1));
+        cluster.restarts(N2, ScriptedCluster.state(1, N1), ScriptedCluster.noOp(1, 1), entries(2, 4, 1));
 
-        assertViolates("D9", () -> stage.step(N2).endsAt(3).unsynced());
+        assertViolates("D9", () -> cluster.step(N2).endsAt(3).unsynced());
     }
 
     @Test
     @DisplayName("may be replaced in a later term")
     void laterTerm() {
-        assertThatCode(() -> stage.replicate(entries(2, 2, 2), N2)).doesNotThrowAnyException();
+        assertThatCode(() -> cluster.replicate(entries(2, 2, 2), N2)).doesNotThrowAnyException();
     }
 }

@@ -1,12 +1,12 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.change;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
-import static io.balsa.raft.testkit.oracle.Stage.members;
-import static io.balsa.raft.testkit.oracle.Stage.voters;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.members;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.membershipEntry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.voters;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
@@ -48,31 +48,31 @@ class CatchUpRulesTest {
 
     private void learnerHas(long last) {
         EntryRun run = entries(1, last, 1);
-        learner.store().hold(run, EntryHashes.of(run));
+        learner.store().write(run, EntryHashes.of(run));
     }
 
-    private void leaderHears(Message message) {
+    private void leaderReceives(Message message) {
         leader.catchUp.onStep(new Input.Received(message));
     }
 
     private void acknowledges(long index) {
-        leaderHears(new AppendEntriesAccepted(2, N2, N1, index));
+        leaderReceives(new AppendEntriesAccepted(2, N2, N1, index));
     }
 
     private void losesAllAfter(long last) {
-        LogMirror held = new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER));
-        held.copyFrom(learner.store().log);
+        LogMirror formerLog = new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER));
+        formerLog.copyFrom(learner.store().log);
         learner.store().log.copyFrom(new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER)));
         learnerHas(last);
-        learner.store().damaged(new LogPosition(9, 1), held);
+        learner.store().onCorrupted(new LogPosition(9, 1), formerLog);
     }
 
     private void reportsLossAfter(long last) {
-        leaderHears(new AppendEntriesRejected(2, N2, N1, 10, new LogPosition(last, 1), true));
+        leaderReceives(new AppendEntriesRejected(2, N2, N1, 10, new LogPosition(last, 1), true));
     }
 
     private void promote() {
-        EntryRun run = change(10, 2, voters(1, 2));
+        EntryRun run = membershipEntry(10, 2, voters(1, 2));
         append(run);
         leader.catchUp.onAppended(
                 new Ready(

@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.N3;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
-import static io.balsa.raft.testkit.oracle.Stage.entry;
-import static io.balsa.raft.testkit.oracle.Stage.noOp;
-import static io.balsa.raft.testkit.oracle.Stage.state;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N3;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.state;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The oracle's durability checks")
 class DurabilityOracleTest {
 
-    private final Stage stage = Stage.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
     /** Server 1 leads term 2; its no-op is on its disk. */
     @BeforeEach
     void elect() {
-        stage.elect(N1, 2, N1, N2);
+        cluster.elect(N1, 2, N1, N2);
     }
 
     @Nested
@@ -43,28 +43,28 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a term that goes back")
         void termGoesBack() {
-            assertViolates("D1", () -> stage.step(N2).term(1).unsynced());
+            assertViolates("D1", () -> cluster.step(N2).term(1).unsynced());
         }
 
         @Test
         @DisplayName("reject a write of a term lower than the previous one")
         void termIsWrittenBack() {
-            assertViolates("D1", () -> stage.step(N2).votes(1, N3).term(2).unsynced());
+            assertViolates("D1", () -> cluster.step(N2).votes(1, N3).term(2).unsynced());
         }
 
         @Test
         @DisplayName("reject a commit index that goes back")
         void commitGoesBack() {
-            stage.replicate(noOp(1, 2), N2);
-            stage.step(N1).commits(1).unsynced();
+            cluster.replicate(noOp(1, 2), N2);
+            cluster.step(N1).commits(1).unsynced();
 
-            assertViolates("D1", () -> stage.step(N1).commits(0).unsynced());
+            assertViolates("D1", () -> cluster.step(N1).commits(0).unsynced());
         }
 
         @Test
         @DisplayName("reject a term that is forgotten by a restart")
         void termIsForgotten() {
-            assertViolates("D1", () -> stage.restarts(N2, HardState.INITIAL));
+            assertViolates("D1", () -> cluster.restarts(N2, HardState.INITIAL));
         }
     }
 
@@ -75,100 +75,101 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a second vote in a term")
         void votesTwice() {
-            assertViolates("D2", () -> stage.step(N2).votes(2, N3).unsynced());
+            assertViolates("D2", () -> cluster.step(N2).votes(2, N3).unsynced());
         }
 
         @Test
         @DisplayName("reject a vote that is forgotten by a restart")
         void forgetsItsVote() {
-            assertViolates("D2", () -> stage.restarts(N2, new HardState(2, Optional.empty())));
+            assertViolates("D2", () -> cluster.restarts(N2, new HardState(2, Optional.empty())));
         }
     }
 
     @Nested
     @DisplayName("D3:")
-    class Promised {
+    class BeforeSending {
 
         private static final LogPosition END = new LogPosition(1, 2);
 
         @Test
         @DisplayName("reject a granted vote that is not on the disk")
         void vote() {
-            stage.step(N3).votes(2, N1).unsynced();
+            cluster.step(N3).votes(2, N1).unsynced();
 
-            assertViolates("D3", () -> stage.oracle.onSent(new RequestVoteReply(2, N3, N1, true)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N3, N1, true)));
         }
 
         @Test
         @DisplayName("reject a granted vote when the disk holds a vote for another candidate")
         void otherVote() {
-            assertViolates("D3", () -> stage.oracle.onSent(new RequestVoteReply(2, N2, N3, true)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N2, N3, true)));
         }
 
         @Test
         @DisplayName("reject a vote request before the candidate's own vote is on disk")
         void request() {
-            stage.step(N3).votes(3, N3).unsynced();
+            cluster.step(N3).votes(3, N3).unsynced();
 
-            assertViolates("D3", () -> stage.oracle.onSent(new RequestVote(3, N3, N1, END)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVote(3, N3, N1, END)));
         }
 
         @Test
         @DisplayName("reject any binding reply in a term that is not on disk")
         void term() {
-            stage.step(N3).votes(2, N1).unsynced();
+            cluster.step(N3).votes(2, N1).unsynced();
 
-            assertViolates("D3", () -> stage.oracle.onSent(new RequestVoteReply(2, N3, N2, false)));
-            assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesRejected(2, N3, N1, 1, LogPosition.ZERO)));
-            assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesAccepted(2, N3, N1, 0)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N3, N2, false)));
+            assertViolates(
+                    "D3", () -> cluster.oracle.onSent(new AppendEntriesRejected(2, N3, N1, 1, LogPosition.ZERO)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(2, N3, N1, 0)));
         }
 
         @Test
         @DisplayName("reject an acknowledgement of entries that are not on the disk")
         void entriesAreMissing() {
-            stage.step(N2).appends(noOp(1, 2)).unsynced();
+            cluster.step(N2).appends(noOp(1, 2)).unsynced();
 
-            assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
         }
 
         @Test
         @DisplayName("reject an acknowledgement of entries that differ from the leader's")
         void entriesDiffer() {
-            stage.step(N2).appends(entry(1, 1, "old")).synced();
+            cluster.step(N2).appends(entry(1, 1, "old")).synced();
 
-            assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
         }
 
         @Test
         @DisplayName("reject a core that considers entries durable too early")
         void ownDisk() {
-            stage.step(N1).appends(entry(2, 2, "x")).unsynced();
+            cluster.step(N1).appends(entry(2, 2, "x")).unsynced();
 
-            assertViolates("D3", () -> stage.step(N1).believesDurable(2).unsynced());
+            assertViolates("D3", () -> cluster.step(N1).believesDurable(2).unsynced());
         }
 
         @Test
         @DisplayName("reject a core that mistakes replaced entries on disk for its current ones")
         void replacedOnDisk() {
-            stage.step(N2).appends(entry(1, 1, "old")).synced();
-            stage.step(N2).appends(noOp(1, 2)).unsynced();
+            cluster.step(N2).appends(entry(1, 1, "old")).synced();
+            cluster.step(N2).appends(noOp(1, 2)).unsynced();
 
-            assertViolates("D3", () -> stage.step(N2).believesDurable(1).unsynced());
+            assertViolates("D3", () -> cluster.step(N2).believesDurable(1).unsynced());
         }
 
         @Test
         @DisplayName("accept messages whose state is on disk, and messages that need no durable state")
         void allowed() {
-            stage.replicate(noOp(1, 2), N2);
-            stage.step(N3).votes(7, N3).unsynced();
+            cluster.replicate(noOp(1, 2), N2);
+            cluster.step(N3).votes(7, N3).unsynced();
 
             assertThatCode(() -> {
-                        stage.oracle.onSent(new RequestVote(2, N1, N2, LogPosition.ZERO));
-                        stage.oracle.onSent(new RequestVoteReply(2, N2, N1, true));
-                        stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
-                        stage.oracle.onSent(new HeartbeatReply(7, N3, N1, 1));
-                        stage.oracle.onSent(new PreVote(7, N3, N1, END));
-                        stage.oracle.onSent(new PreVoteReply(7, N3, N1, 7, true));
+                        cluster.oracle.onSent(new RequestVote(2, N1, N2, LogPosition.ZERO));
+                        cluster.oracle.onSent(new RequestVoteReply(2, N2, N1, true));
+                        cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
+                        cluster.oracle.onSent(new HeartbeatReply(7, N3, N1, 1));
+                        cluster.oracle.onSent(new PreVote(7, N3, N1, END));
+                        cluster.oracle.onSent(new PreVoteReply(7, N3, N1, 7, true));
                     })
                     .doesNotThrowAnyException();
         }
@@ -181,22 +182,22 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject acknowledged entries that are lost by a restart")
         void areLost() {
-            stage.replicate(noOp(1, 2), N2);
-            stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
+            cluster.replicate(noOp(1, 2), N2);
+            cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
 
-            assertViolates("D4", () -> stage.restarts(N2, state(2, N1)));
+            assertViolates("D4", () -> cluster.restarts(N2, state(2, N1)));
         }
 
         @Test
         @DisplayName("accept the loss of acknowledged entries that a later leader replaced")
         void areReplaced() {
-            stage.replicate(noOp(1, 2), N2);
-            stage.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
-            stage.step(N2).votes(3, N3).appends(entry(1, 3, "later")).unsynced();
+            cluster.replicate(noOp(1, 2), N2);
+            cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
+            cluster.step(N2).votes(3, N3).appends(entry(1, 3, "later")).unsynced();
 
             assertThatCode(() -> {
-                        stage.restarts(N2, state(3, N3), entry(1, 3, "later"));
-                        stage.restarts(N2, state(3, N3), entry(1, 3, "later"));
+                        cluster.restarts(N2, state(3, N3), entry(1, 3, "later"));
+                        cluster.restarts(N2, state(3, N3), entry(1, 3, "later"));
                     })
                     .doesNotThrowAnyException();
         }
@@ -209,63 +210,66 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject committed entries that are replaced")
         void replacesCommitted() {
-            stage.replicate(noOp(1, 2), N2);
-            stage.step(N1).commits(1).unsynced();
-            stage.step(N2).commits(1).unsynced();
+            cluster.replicate(noOp(1, 2), N2);
+            cluster.step(N1).commits(1).unsynced();
+            cluster.step(N2).commits(1).unsynced();
 
             assertViolates(
-                    "D5", () -> stage.step(N2).term(3).appends(entry(1, 3, "y")).unsynced());
+                    "D5",
+                    () -> cluster.step(N2).term(3).appends(entry(1, 3, "y")).unsynced());
         }
 
         @Test
         @DisplayName("reject a gap in a log")
         void gap() {
-            assertViolates("D6", () -> stage.step(N2).appends(entry(2, 2, "x")).unsynced());
+            assertViolates(
+                    "D6", () -> cluster.step(N2).appends(entry(2, 2, "x")).unsynced());
         }
 
         @Test
         @DisplayName("reject an entry of a lower term than the one before it")
         void termsGoBack() {
-            stage.step(N2).appends(noOp(1, 2)).unsynced();
+            cluster.step(N2).appends(noOp(1, 2)).unsynced();
 
-            assertViolates("D6", () -> stage.step(N2).appends(entry(2, 1, "x")).unsynced());
+            assertViolates(
+                    "D6", () -> cluster.step(N2).appends(entry(2, 1, "x")).unsynced());
         }
 
         @Test
         @DisplayName("reject an entry of a term that the server has not seen")
         void entryOfAFutureTerm() {
-            assertViolates("D6", () -> stage.step(N2).appends(noOp(1, 3)).unsynced());
+            assertViolates("D6", () -> cluster.step(N2).appends(noOp(1, 3)).unsynced());
         }
 
         @Test
         @DisplayName("reject a commit index past the end of the log")
         void commitsPastTheEnd() {
-            assertViolates("D6", () -> stage.step(N2).commits(1).unsynced());
+            assertViolates("D6", () -> cluster.step(N2).commits(1).unsynced());
         }
 
         @Test
         @DisplayName("reject a log whose end differs from what was written")
         void endsElsewhere() {
-            assertViolates("D6", () -> stage.step(N2).endsAt(1).unsynced());
+            assertViolates("D6", () -> cluster.step(N2).endsAt(1).unsynced());
         }
     }
 
     @Nested
     @DisplayName("D7:")
-    class Found {
+    class AfterRestart {
 
         @BeforeEach
         void write() {
-            stage.step(N1).appends(entries(2, 3, 2)).synced();
-            stage.step(N1).appends(entries(4, 5, 2), entry(6, 2, "x")).unsynced();
+            cluster.step(N1).appends(entries(2, 3, 2)).synced();
+            cluster.step(N1).appends(entries(4, 5, 2), entry(6, 2, "x")).unsynced();
         }
 
         @Test
         @DisplayName("accept the synced state, optionally followed by a prefix of the later writes")
         void allowed() {
             assertThatCode(() -> {
-                        stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 3, 2), entries(4, 5, 2));
-                        stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 5, 2));
+                        cluster.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 3, 2), entries(4, 5, 2));
+                        cluster.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 5, 2));
                     })
                     .doesNotThrowAnyException();
         }
@@ -273,33 +277,33 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject the loss of synced entries, even unacknowledged ones")
         void syncedEntriesAreLost() {
-            assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entry(2, 2, "c2")));
+            assertViolates("D7", () -> cluster.restarts(N1, state(2, N1), noOp(1, 2), entry(2, 2, "c2")));
         }
 
         @Test
         @DisplayName("reject entries that were recovered once and are missing at the next start")
         void recoveredEntriesAreLost() {
-            stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 5, 2));
+            cluster.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 5, 2));
 
-            assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 3, 2)));
+            assertViolates("D7", () -> cluster.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 3, 2)));
         }
 
         @Test
         @DisplayName("reject part of an atomic write")
-        void half() {
-            assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 4, 2)));
+        void partialWrite() {
+            assertViolates("D7", () -> cluster.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 4, 2)));
         }
 
         @Test
         @DisplayName("reject entries that were never written")
         void neverWritten() {
-            assertViolates("D7", () -> stage.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 7, 2)));
+            assertViolates("D7", () -> cluster.restarts(N1, state(2, N1), noOp(1, 2), entries(2, 7, 2)));
         }
 
         @Test
         @DisplayName("reject a term that was never written")
         void stateNeverWritten() {
-            assertViolates("D7", () -> stage.restarts(N1, state(5, N1), noOp(1, 2), entries(2, 3, 2)));
+            assertViolates("D7", () -> cluster.restarts(N1, state(5, N1), noOp(1, 2), entries(2, 3, 2)));
         }
     }
 }

@@ -4,7 +4,7 @@ import static io.balsa.raft.testkit.oracle.RealServer.OTHER;
 import static io.balsa.raft.testkit.oracle.RealServer.SELF;
 import static io.balsa.raft.testkit.oracle.RealServer.THIRD;
 import static io.balsa.raft.testkit.oracle.RealServer.TIMEOUT;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
@@ -40,19 +40,19 @@ class ElectionRulesTest {
     private static final RequestVote REQUEST = new RequestVote(1, THIRD, SELF, LogPosition.ZERO);
 
     private static void followsOther(RealServer server) {
-        server.hears(new Heartbeat(1, OTHER, SELF, 0, 1));
+        server.receive(new Heartbeat(1, OTHER, SELF, 0, 1));
     }
 
     @Nested
     @DisplayName("for the target of a transfer")
-    class TakingOver {
+    class TransferTarget {
 
         private final RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT);
         private final TimeoutNow request = new TimeoutNow(1, OTHER, SELF);
 
         @Test
         @DisplayName("accept a target that campaigns at once")
-        void begins() {
+        void campaigns() {
             followsOther(server);
             server.oracle.onStep(SELF, server.core, new Input.Received(request));
             server.core.step(new Input.Received(request));
@@ -63,40 +63,40 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a target that does not campaign (L2)")
-        void waits() {
+        void doesNotCampaign() {
             followsOther(server);
-            server.ignores(request);
+            server.receiveInOracleOnly(request);
 
-            assertViolates("L2", () -> server.passes(1));
+            assertViolates("L2", () -> server.advanceTime(1));
         }
 
         @Test
         @DisplayName("accept ignoring a request from a non-leader or from an earlier term")
         void allowsRefusal() {
             followsOther(server);
-            server.hears(new TimeoutNow(1, THIRD, SELF));
-            server.hears(new TimeoutNow(0, OTHER, SELF));
-            server.passes(1);
+            server.receive(new TimeoutNow(1, THIRD, SELF));
+            server.receive(new TimeoutNow(0, OTHER, SELF));
+            server.advanceTime(1);
         }
     }
 
     @Nested
     @DisplayName("for a server bound by a lease")
-    class Bound {
+    class BoundByLease {
 
         @Test
         @DisplayName("reject a vote soon after startup, while a lease may rest on its earlier replies (L4 and R3)")
         void votes() {
             RealServer later = new RealServer(LEASES, CoreOptions.DEFAULT);
             assertViolates("L4", () -> {
-                later.hears(REQUEST);
-                later.passes(1);
+                later.receive(REQUEST);
+                later.advanceTime(1);
             });
             RealServer same = new RealServer(LEASES, CoreOptions.DEFAULT);
-            same.hears(new HeartbeatReply(1, OTHER, SELF, 1)); // so it is in that term
+            same.receive(new HeartbeatReply(1, OTHER, SELF, 1)); // so it is in that term
             assertViolates("R3", () -> {
-                same.hears(REQUEST);
-                same.passes(1);
+                same.receive(REQUEST);
+                same.advanceTime(1);
             });
         }
 
@@ -104,10 +104,10 @@ class ElectionRulesTest {
         @DisplayName("accept a server that refuses, and votes once the lease has expired")
         void refuses() {
             RealServer server = new RealServer(LEASES, RealServer.options(LEASE, NEVER));
-            server.hears(REQUEST);
-            server.passes(TIMEOUT);
-            server.hears(REQUEST);
-            server.passes(1);
+            server.receive(REQUEST);
+            server.advanceTime(TIMEOUT);
+            server.receive(REQUEST);
+            server.advanceTime(1);
 
             assertThat(server.core.votedFor()).contains(THIRD);
         }
@@ -115,10 +115,10 @@ class ElectionRulesTest {
 
     @Nested
     @DisplayName("for a report that a process is gone")
-    class Gone {
+    class PeerGone {
 
-        private final PreVote question = new PreVote(1, THIRD, SELF, LogPosition.ZERO);
-        private final PreVoteReply consent = new PreVoteReply(1, SELF, THIRD, 1, true);
+        private final PreVote preVote = new PreVote(1, THIRD, SELF, LogPosition.ZERO);
+        private final PreVoteReply grant = new PreVoteReply(1, SELF, THIRD, 1, true);
 
         private RealServer follower(RaftConfig config) {
             RealServer server = new RealServer(config, CoreOptions.DEFAULT);
@@ -131,9 +131,9 @@ class ElectionRulesTest {
         void ofTheLeader() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
-            server.hears(question);
+            server.receive(preVote);
 
-            server.oracle.onSent(consent);
+            server.oracle.onSent(grant);
         }
 
         @Test
@@ -141,9 +141,9 @@ class ElectionRulesTest {
         void ofAnother() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(THIRD));
-            server.hears(question);
+            server.receive(preVote);
 
-            assertViolates("L4", () -> server.oracle.onSent(consent));
+            assertViolates("L4", () -> server.oracle.onSent(grant));
         }
 
         @Test
@@ -152,9 +152,9 @@ class ElectionRulesTest {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
             followsOther(server);
-            server.hears(question);
+            server.receive(preVote);
 
-            assertViolates("L4", () -> server.oracle.onSent(consent));
+            assertViolates("L4", () -> server.oracle.onSent(grant));
         }
 
         @Test
@@ -163,7 +163,7 @@ class ElectionRulesTest {
             RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));
 
-            assertViolates("L4", () -> server.hears(question));
+            assertViolates("L4", () -> server.receive(preVote));
         }
     }
 
@@ -176,10 +176,10 @@ class ElectionRulesTest {
         void priorities() {
             RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
             followsOther(server);
-            server.passes(1);
+            server.advanceTime(1);
 
             assertThat(server.core.nextDeadlineNanos() - server.now()).isGreaterThan(3 * TIMEOUT - 2);
-            server.waitsForItsTimer();
+            server.advanceToDeadline();
             assertThat(server.core.role()).isEqualTo(RaftRole.PRE_CANDIDATE);
         }
 
@@ -188,22 +188,23 @@ class ElectionRulesTest {
         void refusesAVoteThatItGranted() {
             RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
             RequestVote request = new RequestVote(1, OTHER, SELF, LogPosition.ZERO);
-            server.hears(request);
-            Membership equals =
+            server.receive(request);
+            Membership equalPriorities =
                     Membership.ofVoters(List.of(new Member(SELF, "a"), new Member(OTHER, "b"), new Member(THIRD, "c")));
-            EntryRun entry = EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(equals.encode()));
-            server.hears(new AppendEntries(1, OTHER, SELF, LogPosition.ZERO, List.of(entry), 0));
+            EntryRun entry = EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(equalPriorities.encode()));
+            server.receive(new AppendEntries(1, OTHER, SELF, LogPosition.ZERO, List.of(entry), 0));
 
-            server.hears(request);
-            server.passes(1);
+            server.receive(request);
+            server.advanceTime(1);
 
             assertThat(server.core.votedFor()).contains(OTHER);
             assertThat(server.core.nextDeadlineNanos() - server.now()).isGreaterThan(2 * TIMEOUT);
         }
 
         private RealServer withStalledDisk(Duration maxSyncDelay) {
-            RaftConfig known = RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
-            RealServer server = new RealServer(known, RealServer.options(0, TIMEOUT));
+            RaftConfig oracleConfig =
+                    RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
+            RealServer server = new RealServer(oracleConfig, RealServer.options(0, TIMEOUT));
             server.stallDisk();
             followsOther(server); // in a new term, which must be written
             return server;
@@ -214,7 +215,7 @@ class ElectionRulesTest {
         void stalledDisk() {
             RealServer server = withStalledDisk(Duration.ofSeconds(1));
             for (int i = 0; i < 5; i++) {
-                server.waitsForItsTimer();
+                server.advanceToDeadline();
             }
 
             assertThat(server.core.role()).isEqualTo(RaftRole.FOLLOWER);
@@ -222,12 +223,12 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a server that keeps waiting without a reason (L1)")
-        void waitsOn() {
+        void waitsWithoutReason() {
             RealServer server = withStalledDisk(Duration.ofSeconds(60));
 
             assertViolates("L1", () -> {
                 for (int i = 0; i < 5; i++) {
-                    server.waitsForItsTimer();
+                    server.advanceToDeadline();
                 }
             });
         }
@@ -237,17 +238,17 @@ class ElectionRulesTest {
     @DisplayName("for leases")
     class Leases {
 
-        private void isAskedToRead(RealServer server) {
-            server.leads();
-            server.passes(TIMEOUT / 2);
-            server.isConfirmed(1);
+        private void requestLeaseRead(RealServer server) {
+            server.becomeLeader();
+            server.advanceTime(TIMEOUT / 2);
+            server.confirmRound(1);
             server.step(new Input.ReadRequested(1, true));
         }
 
         @Test
         @DisplayName("accept a lease that runs from the sending of the round that a quorum acknowledged")
         void allowed() {
-            isAskedToRead(new RealServer(LEASES, RealServer.options(LEASE, NEVER)));
+            requestLeaseRead(new RealServer(LEASES, RealServer.options(LEASE, NEVER)));
         }
 
         @Test
@@ -255,7 +256,7 @@ class ElectionRulesTest {
         void tooLong() {
             RealServer server = new RealServer(LEASES, RealServer.options(TIMEOUT, NEVER));
 
-            assertViolates("R3", () -> isAskedToRead(server));
+            assertViolates("R3", () -> requestLeaseRead(server));
         }
 
         @Test
@@ -263,7 +264,7 @@ class ElectionRulesTest {
         void noLeases() {
             RealServer server = new RealServer(PLAIN, RealServer.options(LEASE, NEVER));
 
-            assertViolates("R3", () -> isAskedToRead(server));
+            assertViolates("R3", () -> requestLeaseRead(server));
         }
     }
 }

@@ -1,17 +1,17 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.N3;
-import static io.balsa.raft.testkit.oracle.Stage.N4;
-import static io.balsa.raft.testkit.oracle.Stage.N5;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.change;
-import static io.balsa.raft.testkit.oracle.Stage.entry;
-import static io.balsa.raft.testkit.oracle.Stage.members;
-import static io.balsa.raft.testkit.oracle.Stage.noOp;
-import static io.balsa.raft.testkit.oracle.Stage.state;
-import static io.balsa.raft.testkit.oracle.Stage.voters;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N3;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N4;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N5;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.members;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.membershipEntry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.state;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
@@ -31,28 +31,28 @@ class MembershipOracleTest {
     private static final Membership FOUR = voters(1, 2, 3, 4);
     private static final Membership JOINT = members(new long[] {3, 4, 5}, new long[] {1, 2, 3}, new long[0]);
 
-    private final Stage stage = Stage.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
     /** Server 1 leads term 1; its no-op is committed, on servers 1 and 2. Servers 4 and 5 run as non-members. */
     @BeforeEach
     void commit() {
-        stage.starts(N4, HardState.INITIAL);
-        stage.starts(N5, HardState.INITIAL);
-        stage.elect(N1, 1, N1, N2);
-        stage.replicate(noOp(1, 1), N2);
-        stage.step(N1).commits(1).unsynced();
+        cluster.starts(N4, HardState.INITIAL);
+        cluster.starts(N5, HardState.INITIAL);
+        cluster.elect(N1, 1, N1, N2);
+        cluster.replicate(noOp(1, 1), N2);
+        cluster.step(N1).commits(1).unsynced();
     }
 
     private void leaderAppends(EntryRun run, NodeId... followers) {
-        stage.step(N1).appends(run).synced();
+        cluster.step(N1).appends(run).synced();
         for (NodeId follower : followers) {
-            stage.step(follower).term(1).appends(run).synced();
+            cluster.step(follower).term(1).appends(run).synced();
         }
     }
 
-    private void bring(NodeId... newcomers) {
-        for (NodeId newcomer : newcomers) {
-            stage.step(newcomer)
+    private void replicateNoOpTo(NodeId... servers) {
+        for (NodeId server : servers) {
+            cluster.step(server)
                     .votes(1, N1)
                     .role(RaftRole.FOLLOWER)
                     .appends(noOp(1, 1))
@@ -63,21 +63,21 @@ class MembershipOracleTest {
     @Test
     @DisplayName("accept an added voter, a joint phase, the leader's own removal, and the next leader")
     void allowsACorrectRun() {
-        bring(N3, N4, N5);
-        leaderAppends(change(2, 1, FOUR), N2, N3);
-        stage.step(N1).commits(2).unsynced();
+        replicateNoOpTo(N3, N4, N5);
+        leaderAppends(membershipEntry(2, 1, FOUR), N2, N3);
+        cluster.step(N1).commits(2).unsynced();
         Membership joint = members(new long[] {3, 4, 5}, new long[] {1, 2, 3, 4}, new long[0]);
-        stage.step(N4).appends(change(2, 1, FOUR)).synced();
-        leaderAppends(change(3, 1, joint), N3, N4);
-        stage.step(N1).commits(3).unsynced();
-        leaderAppends(change(4, 1, voters(3, 4, 5)), N3, N4);
-        stage.step(N1).commits(4).role(RaftRole.LEARNER).unsynced();
-        stage.elect(N3, 2, N3, N4);
-        stage.replicate(noOp(5, 2), N4);
-        stage.step(N3).commits(5).unsynced();
-        stage.oracle.fullCheck();
+        cluster.step(N4).appends(membershipEntry(2, 1, FOUR)).synced();
+        leaderAppends(membershipEntry(3, 1, joint), N3, N4);
+        cluster.step(N1).commits(3).unsynced();
+        leaderAppends(membershipEntry(4, 1, voters(3, 4, 5)), N3, N4);
+        cluster.step(N1).commits(4).role(RaftRole.LEARNER).unsynced();
+        cluster.elect(N3, 2, N3, N4);
+        cluster.replicate(noOp(5, 2), N4);
+        cluster.step(N3).commits(5).unsynced();
+        cluster.oracle.fullCheck();
 
-        assertThat(stage.oracle.committed()).isEqualTo(5);
+        assertThat(cluster.oracle.committed()).isEqualTo(5);
     }
 
     @Nested
@@ -89,20 +89,20 @@ class MembershipOracleTest {
         void tooLate() {
             assertViolates(
                     "M1",
-                    () -> stage.step(N1)
-                            .appends(change(2, 1, FOUR))
-                            .usesMembership(stage.initialMembership)
+                    () -> cluster.step(N1)
+                            .appends(membershipEntry(2, 1, FOUR))
+                            .usesMembership(cluster.initialMembership)
                             .unsynced());
         }
 
         @Test
         @DisplayName("reject a membership that stays in effect after its entry is truncated")
         void notRolledBack() {
-            stage.step(N2).appends(change(2, 1, FOUR)).synced();
+            cluster.step(N2).appends(membershipEntry(2, 1, FOUR)).synced();
 
             assertViolates(
                     "M1",
-                    () -> stage.step(N2)
+                    () -> cluster.step(N2)
                             .term(2)
                             .appends(entry(2, 2, "y"))
                             .usesMembership(FOUR)
@@ -112,10 +112,10 @@ class MembershipOracleTest {
         @Test
         @DisplayName("accept a rollback to the previous membership, also after a restart")
         void allowsRollBack() {
-            stage.step(N2).appends(change(2, 1, FOUR)).synced();
-            stage.restarts(N2, state(1, N1), noOp(1, 1), change(2, 1, FOUR));
-            stage.step(N2).unsynced();
-            stage.step(N2).term(2).appends(entry(2, 2, "y")).unsynced();
+            cluster.step(N2).appends(membershipEntry(2, 1, FOUR)).synced();
+            cluster.restarts(N2, state(1, N1), noOp(1, 1), membershipEntry(2, 1, FOUR));
+            cluster.step(N2).unsynced();
+            cluster.step(N2).term(2).appends(entry(2, 2, "y")).unsynced();
         }
     }
 
@@ -126,22 +126,23 @@ class MembershipOracleTest {
         @Test
         @DisplayName("reject a change before the leader has committed an entry of its term")
         void beforeOwnCommit() {
-            stage.step(N2).commits(1).unsynced();
-            stage.elect(N2, 2, N2, N3);
+            cluster.step(N2).commits(1).unsynced();
+            cluster.elect(N2, 2, N2, N3);
 
             assertViolates(
-                    "M2", () -> stage.step(N2).appends(change(3, 2, FOUR)).unsynced());
+                    "M2",
+                    () -> cluster.step(N2).appends(membershipEntry(3, 2, FOUR)).unsynced());
         }
 
         @Test
         @DisplayName("reject a change before the previous one is committed")
         void twoAtOnce() {
-            leaderAppends(change(2, 1, FOUR));
+            leaderAppends(membershipEntry(2, 1, FOUR));
 
             assertViolates(
                     "M2",
-                    () -> stage.step(N1)
-                            .appends(change(3, 1, stage.initialMembership))
+                    () -> cluster.step(N1)
+                            .appends(membershipEntry(3, 1, cluster.initialMembership))
                             .unsynced());
         }
     }
@@ -152,20 +153,24 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject consecutive memberships whose quorums need not intersect")
-        void twoVotes() {
-            assertViolates("M3", () -> leaderAppends(change(2, 1, voters(1, 4, 5))));
+        void disjointQuorums() {
+            assertViolates("M3", () -> leaderAppends(membershipEntry(2, 1, voters(1, 4, 5))));
         }
 
         @Test
         @DisplayName("reject a voter whose store id changes in one step, which makes it a different voter")
         void anotherStore() {
-            Membership known = Stage.withStore(stage.initialMembership, N2, 22);
-            stage.step(N3).term(1).appends(noOp(1, 1), change(2, 1, known)).unsynced();
+            Membership withStoreId = ScriptedCluster.withStore(cluster.initialMembership, N2, 22);
+            cluster.step(N3)
+                    .term(1)
+                    .appends(noOp(1, 1), membershipEntry(2, 1, withStoreId))
+                    .unsynced();
 
             assertViolates(
                     "M3",
-                    () -> stage.step(N3)
-                            .appends(change(3, 1, Stage.withStore(stage.initialMembership, N2, 23)))
+                    () -> cluster.step(N3)
+                            .appends(
+                                    membershipEntry(3, 1, ScriptedCluster.withStore(cluster.initialMembership, N2, 23)))
                             .unsynced());
         }
 
@@ -174,21 +179,21 @@ class MembershipOracleTest {
         void counts() {
             for (int a = 1; a < 32; a++) {
                 for (int b = 1; b < 32; b++) {
-                    boolean meet = MembershipRules.doMajoritiesMeet(
+                    boolean intersect = MembershipRules.doMajoritiesIntersect(
                             Integer.bitCount(a), Integer.bitCount(b), Integer.bitCount(a & b));
-                    assertThat(meet)
+                    assertThat(intersect)
                             .as("majorities of %s and %s", Integer.toBinaryString(a), Integer.toBinaryString(b))
-                            .isEqualTo(alwaysMeet(a, b));
+                            .isEqualTo(alwaysIntersect(a, b));
                 }
             }
         }
 
-        private boolean alwaysMeet(int a, int b) {
-            for (int of = 1; of < 32; of++) {
+        private boolean alwaysIntersect(int a, int b) {
+            for (int one = 1; one < 32; one++) {
                 for (int other = 1; other < 32; other++) {
-                    boolean majorities = 2 * Integer.bitCount(of & a) > Integer.bitCount(a)
+                    boolean majorities = 2 * Integer.bitCount(one & a) > Integer.bitCount(a)
                             && 2 * Integer.bitCount(other & b) > Integer.bitCount(b);
-                    if (majorities && (of & other) == 0) {
+                    if (majorities && (one & other) == 0) {
                         return false;
                     }
                 }
@@ -206,44 +211,50 @@ class MembershipOracleTest {
         void wrongHalves() {
             Membership wrong = members(new long[] {3, 4, 5}, new long[] {1, 2}, new long[0]);
 
-            assertViolates("M4", () -> leaderAppends(change(2, 1, wrong)));
-            Stage other = Stage.of(3, 0);
-            other.step(N2).term(1).appends(noOp(1, 1), change(2, 1, JOINT)).unsynced();
+            assertViolates("M4", () -> leaderAppends(membershipEntry(2, 1, wrong)));
+            ScriptedCluster other = ScriptedCluster.of(3, 0);
+            other.step(N2)
+                    .term(1)
+                    .appends(noOp(1, 1), membershipEntry(2, 1, JOINT))
+                    .unsynced();
             assertViolates(
                     "M4",
-                    () -> other.step(N2).appends(change(3, 1, voters(3, 4))).unsynced());
+                    () -> other.step(N2)
+                            .appends(membershipEntry(3, 1, voters(3, 4)))
+                            .unsynced());
         }
 
         @Test
         @DisplayName("reject two consecutive joint phases")
         void twice() {
-            stage.step(N2).appends(change(2, 1, JOINT)).unsynced();
+            cluster.step(N2).appends(membershipEntry(2, 1, JOINT)).unsynced();
 
             assertViolates(
-                    "M4", () -> stage.step(N2).appends(change(3, 1, JOINT)).unsynced());
+                    "M4",
+                    () -> cluster.step(N2).appends(membershipEntry(3, 1, JOINT)).unsynced());
         }
 
         @Test
         @DisplayName("reject a joint phase that ends before it is committed")
         void tooEarly() {
-            leaderAppends(change(2, 1, JOINT));
+            leaderAppends(membershipEntry(2, 1, JOINT));
 
-            assertViolates("M4", () -> leaderAppends(change(3, 1, voters(3, 4, 5))));
+            assertViolates("M4", () -> leaderAppends(membershipEntry(3, 1, voters(3, 4, 5))));
         }
 
         @Test
         @DisplayName("reject a commit by a majority of only the old or only the new voters")
         void commitsByOneHalf() {
-            leaderAppends(change(2, 1, JOINT), N2);
-            assertViolates("M4", () -> stage.step(N1).commits(2).unsynced());
+            leaderAppends(membershipEntry(2, 1, JOINT), N2);
+            assertViolates("M4", () -> cluster.step(N1).commits(2).unsynced());
 
-            Stage other = Stage.of(3, 0);
+            ScriptedCluster other = ScriptedCluster.of(3, 0);
             other.starts(N4, HardState.INITIAL);
             other.elect(N1, 1, N1, N2);
             other.replicate(noOp(1, 1), N2, N3, N4);
             other.step(N1).commits(1).unsynced();
-            other.step(N1).appends(change(2, 1, JOINT)).unsynced();
-            other.replicate(change(2, 1, JOINT), N3, N4);
+            other.step(N1).appends(membershipEntry(2, 1, JOINT)).unsynced();
+            other.replicate(membershipEntry(2, 1, JOINT), N3, N4);
             assertViolates(
                     "M4", () -> other.step(N1).commits(2).believesDurable(1).unsynced());
         }
@@ -251,12 +262,12 @@ class MembershipOracleTest {
         @Test
         @DisplayName("reject an election by the majority of one half")
         void electsByOneHalf() {
-            bring(N3);
-            stage.step(N3).appends(change(2, 1, JOINT)).synced();
-            stage.collectsVotes(N3, 2, N3, N4);
+            replicateNoOpTo(N3);
+            cluster.step(N3).appends(membershipEntry(2, 1, JOINT)).synced();
+            cluster.collectsVotes(N3, 2, N3, N4);
 
             assertViolates(
-                    "M4", () -> stage.step(N3).leads().appends(noOp(3, 2)).unsynced());
+                    "M4", () -> cluster.step(N3).leads().appends(noOp(3, 2)).unsynced());
         }
     }
 
@@ -264,104 +275,113 @@ class MembershipOracleTest {
     @DisplayName("M5 and M6:")
     class WithoutVote {
 
-        private void removed() {
-            bring(N3);
-            leaderAppends(change(2, 1, voters(2, 3)), N2, N3);
+        private void appendLeaderRemoval() {
+            replicateNoOpTo(N3);
+            leaderAppends(membershipEntry(2, 1, voters(2, 3)), N2, N3);
         }
 
         @Test
         @DisplayName("accept a campaign by a voter of either of its last two memberships")
         void allowsOutgoing() {
-            removed();
-            stage.restarts(N1, state(1, N1), noOp(1, 1), change(2, 1, voters(2, 3)));
-            stage.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced(); // section 4.2.2
-            Stage other = Stage.of(3, 0);
+            appendLeaderRemoval();
+            cluster.restarts(N1, state(1, N1), noOp(1, 1), membershipEntry(2, 1, voters(2, 3)));
+            cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced(); // section 4.2.2
+            ScriptedCluster other = ScriptedCluster.of(3, 0);
             other.starts(N4, HardState.INITIAL);
-            other.step(N4).term(1).appends(noOp(1, 1), change(2, 1, FOUR)).unsynced();
+            other.step(N4)
+                    .term(1)
+                    .appends(noOp(1, 1), membershipEntry(2, 1, FOUR))
+                    .unsynced();
             other.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced();
         }
 
         @Test
         @DisplayName("reject a leader that counts itself although it is not a member (M6)")
         void countsItself() {
-            leaderAppends(change(2, 1, voters(2, 3)), N2);
+            leaderAppends(membershipEntry(2, 1, voters(2, 3)), N2);
 
-            assertViolates("M6", () -> stage.step(N1).commits(2).unsynced());
+            assertViolates("M6", () -> cluster.step(N1).commits(2).unsynced());
         }
 
         @Test
         @DisplayName("reject a leader that continues after its removal is committed (M6)")
-        void goesOn() {
-            removed();
+        void remainsLeader() {
+            appendLeaderRemoval();
 
-            assertViolates("M6", () -> stage.step(N1).commits(2).unsynced());
+            assertViolates("M6", () -> cluster.step(N1).commits(2).unsynced());
         }
 
         @Test
         @DisplayName("reject a server that campaigns although it knows that its removal is committed (M6)")
         void campaigns() {
-            removed();
-            stage.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
+            appendLeaderRemoval();
+            cluster.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
 
             assertViolates(
-                    "M6", () -> stage.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced());
+                    "M6", () -> cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced());
         }
 
         @Test
         @DisplayName("reject a demoted voter that campaigns (M5)")
         void demoted() {
-            bring(N3);
+            replicateNoOpTo(N3);
             Membership without3 = members(new long[] {1, 2}, new long[0], new long[] {3});
-            leaderAppends(change(2, 1, without3), N2, N3);
-            stage.step(N1).commits(2).unsynced();
-            stage.step(N3).commits(2).role(RaftRole.LEARNER).unsynced();
+            leaderAppends(membershipEntry(2, 1, without3), N2, N3);
+            cluster.step(N1).commits(2).unsynced();
+            cluster.step(N3).commits(2).role(RaftRole.LEARNER).unsynced();
 
-            assertViolates("M5", () -> stage.step(N3).role(RaftRole.CANDIDATE).unsynced());
+            assertViolates("M5", () -> cluster.step(N3).role(RaftRole.CANDIDATE).unsynced());
         }
 
         @Test
         @DisplayName("reject a removal notice without a committed removal (L1)")
         void falseRemovalNotice() {
-            removed();
-            stage.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
+            appendLeaderRemoval();
+            cluster.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
 
-            stage.oracle.onSent(new PreVoteReply(1, N2, N1, 1, false, 2));
-            assertViolates("L1", () -> stage.oracle.onSent(new PreVoteReply(1, N2, N3, 1, false, 2)));
-            assertViolates("L1", () -> stage.oracle.onSent(new PreVoteReply(1, N2, N1, 1, false, 1)));
+            cluster.oracle.onSent(new PreVoteReply(1, N2, N1, 1, false, 2));
+            assertViolates("L1", () -> cluster.oracle.onSent(new PreVoteReply(1, N2, N3, 1, false, 2)));
+            assertViolates("L1", () -> cluster.oracle.onSent(new PreVoteReply(1, N2, N1, 1, false, 1)));
         }
     }
 
     @Nested
     @DisplayName("for the membership that a commit uses")
-    class AtTheMoment {
+    class MembershipAtCommit {
 
         @Test
         @DisplayName("accept a commit under the current membership in the Ready that appends the next")
         void allowsCommitBeforeChange() {
-            stage.step(N1).appends(entry(2, 1, "x")).synced();
-            stage.step(N2).appends(entry(2, 1, "x")).synced();
+            cluster.step(N1).appends(entry(2, 1, "x")).synced();
+            cluster.step(N2).appends(entry(2, 1, "x")).synced();
 
-            stage.step(N1).commits(2).appends(change(3, 1, FOUR)).unsynced(); // of four, two would be too few
-            stage.oracle.fullCheck();
-            assertThat(stage.oracle.committed()).isEqualTo(2);
+            cluster.step(N1)
+                    .commits(2)
+                    .appends(membershipEntry(3, 1, FOUR))
+                    .unsynced(); // of four, two would be too few
+            cluster.oracle.fullCheck();
+            assertThat(cluster.oracle.committed()).isEqualTo(2);
         }
 
         @Test
         @DisplayName("reject a commit without a quorum of either the previous or the next membership (S7)")
         void tooFewForBoth() {
-            stage.step(N1).appends(entry(2, 1, "x")).synced();
+            cluster.step(N1).appends(entry(2, 1, "x")).synced();
 
             assertViolates(
                     "S7",
-                    () -> stage.step(N1).commits(2).appends(change(3, 1, FOUR)).unsynced());
+                    () -> cluster.step(N1)
+                            .commits(2)
+                            .appends(membershipEntry(3, 1, FOUR))
+                            .unsynced());
         }
 
         @Test
         @DisplayName("reject later commits by a quorum of the previous membership (S7)")
         void commitsByThePreviousMembership() {
-            leaderAppends(change(2, 1, FOUR), N2);
+            leaderAppends(membershipEntry(2, 1, FOUR), N2);
 
-            assertViolates("S7", () -> stage.step(N1).commits(2).unsynced());
+            assertViolates("S7", () -> cluster.step(N1).commits(2).unsynced());
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.N3;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N3;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.entry;
-import static io.balsa.raft.testkit.oracle.Stage.noOp;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
@@ -58,12 +58,12 @@ class OracleSpeedTest {
         long last = 1;
         for (int slice = 0; slice < best.length * SLICES; slice++) {
             calls = 0;
-            long begun = cpuNanos();
+            long startNanos = cpuNanos();
             for (int i = 0; i < ROUNDS / SLICES; i++) {
                 round(++last);
             }
             int part = slice / SLICES;
-            best[part] = Math.min(best[part], (cpuNanos() - begun) / calls);
+            best[part] = Math.min(best[part], (cpuNanos() - startNanos) / calls);
         }
         System.out.printf("a call takes %s ns at best in the quarters of %d entries%n", Arrays.toString(best), last);
 
@@ -77,8 +77,8 @@ class OracleSpeedTest {
     }
 
     private void ready(NodeId id, RaftRole role, List<EntryRun> entries, long commit, long last, Message... messages) {
-        CoreFacts core = new CoreFacts(membership, 0, 0, last - entries.size());
-        oracle.onReady(id, core, standing(role, entries, commit, last, messages));
+        CoreState core = new CoreState(membership, 0, 0, last - entries.size());
+        oracle.onReady(id, core, buildReady(role, entries, commit, last, messages));
         calls++;
         if (!entries.isEmpty()) {
             oracle.onDurable(id, number);
@@ -90,7 +90,7 @@ class OracleSpeedTest {
         }
     }
 
-    private Ready standing(RaftRole role, List<EntryRun> entries, long commit, long last, Message... messages) {
+    private Ready buildReady(RaftRole role, List<EntryRun> entries, long commit, long last, Message... messages) {
         return new Ready(
                 ++number,
                 List.of(messages),
@@ -107,7 +107,7 @@ class OracleSpeedTest {
     private void begin() {
         HardState voted = new HardState(1, Optional.of(leader));
         for (NodeId id : ids) {
-            StoredState found = new StoredState(
+            StoredState stored = new StoredState(
                     new NodeIdentity("fast", id, 0),
                     membership,
                     voted,
@@ -115,7 +115,7 @@ class OracleSpeedTest {
                     LogPosition.ZERO,
                     List.of(),
                     List.of());
-            oracle.onStart(id, found, List.of());
+            oracle.onStart(id, stored, List.of());
         }
         Ready won = new Ready(
                 ++number,
@@ -128,7 +128,7 @@ class OracleSpeedTest {
                 List.of(),
                 List.of(new Notice.RoleChanged(RaftRole.LEADER, 1, Optional.of(leader))),
                 new Ready.Status(RaftRole.LEADER, 1, Optional.of(leader), 0, 1));
-        oracle.onReady(leader, new CoreFacts(membership, 0, 0, 0), won);
+        oracle.onReady(leader, new CoreState(membership, 0, 0, 0), won);
         oracle.onDurable(leader, number);
         for (NodeId follower : ids.subList(1, 5)) {
             ready(follower, RaftRole.FOLLOWER, List.of(noOp(1, 1)), 0, 1);

@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.N3;
-import static io.balsa.raft.testkit.oracle.Stage.N4;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
-import static io.balsa.raft.testkit.oracle.Stage.entry;
-import static io.balsa.raft.testkit.oracle.Stage.noOp;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N3;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N4;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.PipelineConfig;
@@ -36,75 +36,82 @@ class OtherInvariantsTest {
     @DisplayName("R2:")
     class Reads {
 
-        private final Stage stage = Stage.of(3, 0);
+        private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
-        private void committed(long index) {
-            stage.elect(N1, 1, N1, N2);
-            stage.replicate(noOp(1, 1), N2);
-            stage.step(N1).appends(entries(2, index, 1)).synced();
-            stage.replicate(entries(2, index, 1), N2);
-            stage.step(N1).commits(index).unsynced();
+        private void commitUpTo(long index) {
+            cluster.elect(N1, 1, N1, N2);
+            cluster.replicate(noOp(1, 1), N2);
+            cluster.step(N1).appends(entries(2, index, 1)).synced();
+            cluster.replicate(entries(2, index, 1), N2);
+            cluster.step(N1).commits(index).unsynced();
         }
 
         @Test
         @DisplayName("accept a leader or follower read at the commit index of its request")
         void allowed() {
-            committed(3);
-            stage.oracle.onStep(N1, new Input.ReadRequested(1));
-            stage.oracle.onStep(N2, new Input.ReadRequested(1));
+            commitUpTo(3);
+            cluster.oracle.onStep(N1, new Input.ReadRequested(1));
+            cluster.oracle.onStep(N2, new Input.ReadRequested(1));
 
             assertThatCode(() -> {
-                        stage.step(N1).notes(new Notice.ReadReady(1, 3)).unsynced();
-                        stage.step(N1).says(new ReadReply(1, N1, N2, 77, 3)).unsynced();
-                        stage.step(N2).notes(new Notice.ReadReady(1, 3)).unsynced();
+                        cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).unsynced();
+                        cluster.step(N1).sends(new ReadReply(1, N1, N2, 77, 3)).unsynced();
+                        cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).unsynced();
                     })
                     .doesNotThrowAnyException();
         }
 
         @Test
         @DisplayName("reject a read index below the commit index at the time of the request")
-        void tooEarly() {
-            committed(3);
-            stage.oracle.onStep(N2, new Input.ReadRequested(1));
+        void indexTooLow() {
+            commitUpTo(3);
+            cluster.oracle.onStep(N2, new Input.ReadRequested(1));
 
             assertViolates(
-                    "R2", () -> stage.step(N2).notes(new Notice.ReadReady(1, 2)).unsynced());
+                    "R2",
+                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 2)).unsynced());
         }
 
         @Test
         @DisplayName("reject a reply to a read that was never requested or is already answered")
-        void unasked() {
-            committed(3);
-            stage.oracle.onStep(N1, new Input.ReadRequested(1));
-            stage.step(N1).notes(new Notice.ReadReady(1, 3)).unsynced();
+        void notRequested() {
+            commitUpTo(3);
+            cluster.oracle.onStep(N1, new Input.ReadRequested(1));
+            cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).unsynced();
 
             assertViolates(
-                    "R2", () -> stage.step(N1).notes(new Notice.ReadReady(1, 3)).unsynced());
+                    "R2",
+                    () -> cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).unsynced());
         }
 
         @Test
         @DisplayName("reject a leader that answers before it has committed an entry of its term")
         void beforeOwnCommit() {
-            committed(3);
-            stage.step(N2).commits(3).unsynced();
-            stage.elect(N2, 2, N2, N3);
-            stage.oracle.onStep(N2, new Input.ReadRequested(1));
+            commitUpTo(3);
+            cluster.step(N2).commits(3).unsynced();
+            cluster.elect(N2, 2, N2, N3);
+            cluster.oracle.onStep(N2, new Input.ReadRequested(1));
 
             assertViolates(
-                    "R2", () -> stage.step(N2).notes(new Notice.ReadReady(1, 3)).unsynced());
+                    "R2",
+                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).unsynced());
             assertViolates(
                     "R2",
-                    () -> stage.step(N2).says(new ReadReply(2, N2, N3, 77, 3)).unsynced());
+                    () -> cluster.step(N2)
+                            .sends(new ReadReply(2, N2, N3, 77, 3))
+                            .unsynced());
         }
 
         @Test
         @DisplayName("reject a leader that gives a follower a read index above its commit index")
-        void tooMuch() {
-            committed(3);
+        void indexTooHigh() {
+            commitUpTo(3);
 
             assertViolates(
                     "R2",
-                    () -> stage.step(N1).says(new ReadReply(1, N1, N2, 77, 4)).unsynced());
+                    () -> cluster.step(N1)
+                            .sends(new ReadReply(1, N1, N2, 77, 4))
+                            .unsynced());
         }
     }
 
@@ -112,55 +119,55 @@ class OtherInvariantsTest {
     @DisplayName("M5:")
     class Learners {
 
-        private final Stage stage = Stage.of(3, 1); // 4 is a learner
+        private final ScriptedCluster cluster = ScriptedCluster.of(3, 1); // 4 is a learner
 
         @Test
         @DisplayName("reject a learner that campaigns")
         void campaigns() {
             assertViolates(
-                    "M5", () -> stage.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced());
+                    "M5", () -> cluster.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced());
         }
 
         @Test
         @DisplayName("reject a learner that requests votes")
-        void asks() {
-            stage.step(N4).role(RaftRole.LEARNER).unsynced();
+        void requestsVotes() {
+            cluster.step(N4).role(RaftRole.LEARNER).unsynced();
 
-            assertViolates("M5", () -> stage.oracle.onSent(new PreVote(1, N4, N1, LogPosition.ZERO)));
+            assertViolates("M5", () -> cluster.oracle.onSent(new PreVote(1, N4, N1, LogPosition.ZERO)));
         }
 
         @Test
         @DisplayName("reject an election won with a learner's vote")
         void votes() {
-            stage.step(N4).votes(1, N1).role(RaftRole.LEARNER).synced();
+            cluster.step(N4).votes(1, N1).role(RaftRole.LEARNER).synced();
 
-            assertViolates("M5", () -> stage.elect(N1, 1, N1));
+            assertViolates("M5", () -> cluster.elect(N1, 1, N1));
         }
 
         @Test
         @DisplayName("reject a commit that counts a learner's disk")
         void counts() {
-            stage.elect(N1, 1, N1, N2);
-            stage.step(N4).term(1).role(RaftRole.LEARNER).appends(noOp(1, 1)).synced();
+            cluster.elect(N1, 1, N1, N2);
+            cluster.step(N4).term(1).role(RaftRole.LEARNER).appends(noOp(1, 1)).synced();
 
-            assertViolates("M5", () -> stage.step(N1).commits(1).unsynced());
+            assertViolates("M5", () -> cluster.step(N1).commits(1).unsynced());
         }
 
         @Test
         @DisplayName("accept a learner that only replicates")
         void allowed() {
-            stage.elect(N1, 1, N1, N2);
-            stage.replicate(noOp(1, 1), N2);
-            stage.step(N1).commits(1).unsynced();
+            cluster.elect(N1, 1, N1, N2);
+            cluster.replicate(noOp(1, 1), N2);
+            cluster.step(N1).commits(1).unsynced();
 
             assertThatCode(() -> {
-                        stage.step(N4)
+                        cluster.step(N4)
                                 .term(1)
                                 .role(RaftRole.LEARNER)
                                 .appends(noOp(1, 1))
                                 .synced();
-                        stage.step(N4).commits(1).unsynced();
-                        stage.oracle.fullCheck();
+                        cluster.step(N4).commits(1).unsynced();
+                        cluster.oracle.fullCheck();
                     })
                     .doesNotThrowAnyException();
         }
@@ -170,25 +177,25 @@ class OtherInvariantsTest {
     @DisplayName("A1:")
     class Incarnations {
 
-        private final Stage stage = Stage.of(3, 0);
+        private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
         @Test
         @DisplayName("reject any action of a crashed server")
         void actsAfterACrash() {
-            stage.elect(N1, 1, N1, N2);
-            stage.oracle.onCrash(N1);
+            cluster.elect(N1, 1, N1, N2);
+            cluster.oracle.onCrash(N1);
 
-            assertViolates("A1", () -> stage.oracle.onSent(new HeartbeatReply(1, N1, N2, 1)));
-            assertViolates("A1", () -> stage.oracle.onApplied(N1, noOp(1, 1), 1, new byte[0]));
-            assertViolates("A1", () -> stage.oracle.onDurable(N1, 9));
-            assertViolates("A1", () -> stage.oracle.onStep(N1, new Input.TimePassed(1)));
-            assertViolates("A1", () -> stage.step(N1).unsynced());
+            assertViolates("A1", () -> cluster.oracle.onSent(new HeartbeatReply(1, N1, N2, 1)));
+            assertViolates("A1", () -> cluster.oracle.onApplied(N1, noOp(1, 1), 1, new byte[0]));
+            assertViolates("A1", () -> cluster.oracle.onDurable(N1, 9));
+            assertViolates("A1", () -> cluster.oracle.onStep(N1, new Input.TimePassed(1)));
+            assertViolates("A1", () -> cluster.step(N1).unsynced());
         }
 
         @Test
         @DisplayName("reject a server that was never started")
         void actsBeforeItsStart() {
-            assertViolates("A1", () -> stage.oracle.onSent(new HeartbeatReply(1, NodeId.of(9), N2, 1)));
+            assertViolates("A1", () -> cluster.oracle.onSent(new HeartbeatReply(1, NodeId.of(9), N2, 1)));
         }
     }
 
@@ -196,7 +203,7 @@ class OtherInvariantsTest {
     @DisplayName("A3:")
     class Bounds {
 
-        private final Stage stage = Stage.of(
+        private final ScriptedCluster cluster = ScriptedCluster.of(
                 3,
                 0,
                 RaftConfig.builder()
@@ -208,7 +215,7 @@ class OtherInvariantsTest {
                         .build());
         private long last = 1;
 
-        private AppendEntries next(EntryRun... runs) {
+        private AppendEntries nextAppend(EntryRun... runs) {
             LogPosition previous = new LogPosition(last, 1);
             last = runs[runs.length - 1].lastIndex();
             return new AppendEntries(1, N1, N2, previous, List.of(runs), 0);
@@ -218,82 +225,85 @@ class OtherInvariantsTest {
             return entry(index, 1, "x".repeat(bytes));
         }
 
-        private void hears(AppendEntriesAccepted reply) {
-            stage.oracle.onStep(N1, new Input.Received(reply));
+        private void leaderReceives(AppendEntriesAccepted reply) {
+            cluster.oracle.onStep(N1, new Input.Received(reply));
         }
 
         @Test
         @DisplayName("reject too many messages in flight to a follower")
         void messages() {
-            stage.elect(N1, 1, N1, N2);
-            stage.step(N1)
-                    .says(next(entry(2, 1, "a")))
-                    .says(next(entry(3, 1, "b")))
+            cluster.elect(N1, 1, N1, N2);
+            cluster.step(N1)
+                    .sends(nextAppend(entry(2, 1, "a")))
+                    .sends(nextAppend(entry(3, 1, "b")))
                     .unsynced();
 
             assertViolates(
-                    "A3", () -> stage.step(N1).says(next(entry(4, 1, "c"))).unsynced());
+                    "A3",
+                    () -> cluster.step(N1).sends(nextAppend(entry(4, 1, "c"))).unsynced());
         }
 
         @Test
         @DisplayName("reject too many bytes in flight to a follower")
         void bytes() {
-            stage.elect(N1, 1, N1, N2);
-            stage.step(N1).says(next(large(2, 2048))).unsynced();
+            cluster.elect(N1, 1, N1, N2);
+            cluster.step(N1).sends(nextAppend(large(2, 2048))).unsynced();
 
             assertViolates(
-                    "A3", () -> stage.step(N1).says(next(entry(3, 1, "b"))).unsynced());
+                    "A3",
+                    () -> cluster.step(N1).sends(nextAppend(entry(3, 1, "b"))).unsynced());
         }
 
         @Test
         @DisplayName("reject too many runs in one message")
         void batch() {
-            stage.elect(N1, 1, N1, N2);
+            cluster.elect(N1, 1, N1, N2);
 
             assertViolates(
                     "A3",
-                    () -> stage.step(N1)
-                            .says(next(large(2, 600), large(3, 600)))
+                    () -> cluster.step(N1)
+                            .sends(nextAppend(large(2, 600), large(3, 600)))
                             .unsynced());
         }
 
         @Test
         @DisplayName("reject too many uncommitted bytes")
         void uncommitted() {
-            stage.elect(N1, 1, N1, N2);
-            stage.step(N1).appends(large(2, 1090)).unsynced();
+            cluster.elect(N1, 1, N1, N2);
+            cluster.step(N1).appends(large(2, 1090)).unsynced();
 
-            assertViolates("A3", () -> stage.step(N1).appends(entry(3, 1, "x")).unsynced());
+            assertViolates(
+                    "A3", () -> cluster.step(N1).appends(entry(3, 1, "x")).unsynced());
         }
 
         @Test
         @DisplayName("accept traffic that was acknowledged, refused, retransmitted or committed in time")
         void allowed() {
-            stage.elect(N1, 1, N1, N2);
+            cluster.elect(N1, 1, N1, N2);
 
             assertThatCode(() -> {
-                        stage.step(N1)
-                                .says(next(entry(2, 1, "a")))
-                                .says(next(entry(3, 1, "b")))
+                        cluster.step(N1)
+                                .sends(nextAppend(entry(2, 1, "a")))
+                                .sends(nextAppend(entry(3, 1, "b")))
                                 .unsynced();
-                        hears(new AppendEntriesAccepted(1, N2, N1, 2));
-                        stage.step(N1).says(next(entry(4, 1, "c"))).unsynced();
+                        leaderReceives(new AppendEntriesAccepted(1, N2, N1, 2));
+                        cluster.step(N1).sends(nextAppend(entry(4, 1, "c"))).unsynced();
                         last = 2;
-                        stage.step(N1)
-                                .says(next(entry(3, 1, "b")))
-                                .says(next(entry(4, 1, "c")))
+                        cluster.step(N1)
+                                .sends(nextAppend(entry(3, 1, "b")))
+                                .sends(nextAppend(entry(4, 1, "c")))
                                 .unsynced();
-                        stage.oracle.onStep(
+                        cluster.oracle.onStep(
                                 N1, new Input.Received(new AppendEntriesRejected(1, N2, N1, 2, LogPosition.ZERO)));
                         last = 1;
-                        stage.step(N1).says(next(large(2, 2048))).unsynced();
-                        stage.oracle.onStep(N1, new Input.Unreachable(N2));
-                        stage.step(N1).says(next(large(3, 1024))).unsynced();
-                        stage.replicate(noOp(1, 1), N2);
-                        stage.step(N1).appends(large(2, 1090)).synced();
-                        stage.replicate(large(2, 1090), N2);
-                        stage.step(N1).commits(2).unsynced();
-                        stage.step(N1).appends(large(3, 1090)).synced();
+                        cluster.step(N1).sends(nextAppend(large(2, 2048))).unsynced();
+                        cluster.oracle.onStep(N1, new Input.Unreachable(N2));
+                        cluster.step(N1).sends(nextAppend(large(3, 1024))).unsynced();
+                        cluster.replicate(noOp(1, 1), N2);
+                        cluster.step(N1).appends(large(2, 1090)).synced();
+                        cluster.replicate(large(2, 1090), N2);
+                        cluster.step(N1).commits(2).unsynced();
+                        cluster.step(N1).appends(large(3, 1090)).synced();
                     })
                     .doesNotThrowAnyException();
         }

@@ -41,17 +41,17 @@ final class RealServer {
     final RaftCore core;
     private final List<Ready> unsynced = new ArrayList<>();
     private long nowNanos;
-    private boolean stallDisk;
+    private boolean isDiskStalled;
 
     /** Takes the oracle's settings, the core's options, and each server's election priority. */
-    RealServer(RaftConfig known, CoreOptions options, int... priorities) {
+    RealServer(RaftConfig oracleConfig, CoreOptions options, int... priorities) {
         List<Member> members = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
             int priority = priorities.length == 0 ? 0 : priorities[(int) id - 1];
             members.add(Member.of(id, "real:" + id).withPriority(priority));
         }
         Membership membership = Membership.ofVoters(members);
-        oracle = new SafetyOracle(membership, known);
+        oracle = new SafetyOracle(membership, oracleConfig);
         for (NodeId id : membership.members().keySet()) {
             oracle.onStart(id, StoredState.empty(new NodeIdentity("real", id, 0), membership), List.of());
         }
@@ -60,11 +60,11 @@ final class RealServer {
                 new CoreSettings(TIMEOUT, TIMEOUT / 10, true, true, 1 << 16, window, 1 << 20, 1 << 20, options);
         StoredState stored = StoredState.empty(new NodeIdentity("real", SELF, 0), membership);
         core = new RaftCore(SELF, settings, stored, new Draws(7), 0);
-        passes(0);
+        advanceTime(0);
     }
 
-    static CoreOptions options(long leaseNanos, long longestSyncNanos) {
-        return new CoreOptions(leaseNanos, longestSyncNanos, Long.MAX_VALUE / 4, TIMEOUT, 0, 1 << 10, 0);
+    static CoreOptions options(long leaseNanos, long maxSyncNanos) {
+        return new CoreOptions(leaseNanos, maxSyncNanos, Long.MAX_VALUE / 4, TIMEOUT, 0, 1 << 10, 0);
     }
 
     long now() {
@@ -73,24 +73,24 @@ final class RealServer {
 
     /** From now on nothing that it writes becomes durable. */
     void stallDisk() {
-        stallDisk = true;
+        isDiskStalled = true;
     }
 
-    void passes(long nanos) {
+    void advanceTime(long nanos) {
         nowNanos += nanos;
         step(new Input.TimePassed(nowNanos));
     }
 
-    void waitsForItsTimer() {
-        passes(core.nextDeadlineNanos() - nowNanos);
+    void advanceToDeadline() {
+        advanceTime(core.nextDeadlineNanos() - nowNanos);
     }
 
-    void hears(Message message) {
+    void receive(Message message) {
         step(new Input.Received(message));
     }
 
     /** Shows the message to the oracle, but not to the core. */
-    void ignores(Message message) {
+    void receiveInOracleOnly(Message message) {
         oracle.onStep(SELF, core, new Input.Received(message));
     }
 
@@ -102,7 +102,7 @@ final class RealServer {
             oracle.onReady(SELF, core, ready);
             ready.messages().forEach(oracle::onSent);
             unsynced.add(ready);
-            if (!stallDisk) {
+            if (!isDiskStalled) {
                 sync();
             }
         }
@@ -120,30 +120,30 @@ final class RealServer {
     }
 
     /** It wins its election with the vote of the second server, and commits its no-op with it. */
-    void leads() {
+    void becomeLeader() {
         while (core.role() != RaftRole.PRE_CANDIDATE) {
-            waitsForItsTimer();
+            advanceToDeadline();
         }
-        hears(new PreVoteReply(0, OTHER, SELF, 0, true));
-        votesOf(OTHER);
-        hears(new RequestVoteReply(1, OTHER, SELF, true));
-        stored(OTHER);
-        hears(new AppendEntriesAccepted(1, OTHER, SELF, 1));
+        receive(new PreVoteReply(0, OTHER, SELF, 0, true));
+        persistVoteOf(OTHER);
+        receive(new RequestVoteReply(1, OTHER, SELF, true));
+        persistNoOpOn(OTHER);
+        receive(new AppendEntriesAccepted(1, OTHER, SELF, 1));
     }
 
-    private void votesOf(NodeId voter) {
-        Ready ready = others(1, Optional.of(new HardState(1, Optional.of(SELF))), List.of());
-        oracle.onReady(voter, new CoreFacts(core.membership(), 0, 0, 0), ready);
+    private void persistVoteOf(NodeId voter) {
+        Ready ready = followerReady(1, Optional.of(new HardState(1, Optional.of(SELF))), List.of());
+        oracle.onReady(voter, new CoreState(core.membership(), 0, 0, 0), ready);
         oracle.onDurable(voter, 1);
     }
 
-    private void stored(NodeId follower) {
-        Ready ready = others(2, Optional.empty(), List.of(Stage.noOp(1, 1)));
-        oracle.onReady(follower, new CoreFacts(core.membership(), 0, 0, 0), ready);
+    private void persistNoOpOn(NodeId follower) {
+        Ready ready = followerReady(2, Optional.empty(), List.of(ScriptedCluster.noOp(1, 1)));
+        oracle.onReady(follower, new CoreState(core.membership(), 0, 0, 0), ready);
         oracle.onDurable(follower, 2);
     }
 
-    private static Ready others(long number, Optional<HardState> state, List<EntryRun> entries) {
+    private static Ready followerReady(long number, Optional<HardState> state, List<EntryRun> entries) {
         return new Ready(
                 number,
                 List.of(),
@@ -157,7 +157,7 @@ final class RealServer {
                 new Ready.Status(RaftRole.FOLLOWER, 1, Optional.empty(), 0, entries.isEmpty() ? 0 : 1));
     }
 
-    void isConfirmed(long round) {
-        hears(new HeartbeatReply(1, OTHER, SELF, round, 0, Long.MAX_VALUE));
+    void confirmRound(long round) {
+        receive(new HeartbeatReply(1, OTHER, SELF, round, 0, Long.MAX_VALUE));
     }
 }

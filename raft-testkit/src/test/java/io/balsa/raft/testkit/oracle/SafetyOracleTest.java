@@ -1,15 +1,15 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.N3;
-import static io.balsa.raft.testkit.oracle.Stage.N4;
-import static io.balsa.raft.testkit.oracle.Stage.N5;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
-import static io.balsa.raft.testkit.oracle.Stage.entry;
-import static io.balsa.raft.testkit.oracle.Stage.noOp;
-import static io.balsa.raft.testkit.oracle.Stage.state;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N3;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N4;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N5;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.message.Heartbeat;
@@ -25,99 +25,101 @@ class SafetyOracleTest {
 
     private static final byte[] RESULT = {1, 2, 3};
 
-    private final Stage stage = Stage.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
     /** Server 1 leads term 1, and entries 1 and 2 are on the disks of 1 and 2, and committed. */
-    private void committed() {
-        stage.elect(N1, 1, N1, N2);
-        stage.step(N1).appends(entry(2, 1, "x")).synced();
-        stage.step(N2).appends(noOp(1, 1), entry(2, 1, "x")).synced();
-        stage.step(N1).commits(2).unsynced();
+    private void commitTwoEntries() {
+        cluster.elect(N1, 1, N1, N2);
+        cluster.step(N1).appends(entry(2, 1, "x")).synced();
+        cluster.step(N2).appends(noOp(1, 1), entry(2, 1, "x")).synced();
+        cluster.step(N1).commits(2).unsynced();
     }
 
     @Test
     @DisplayName("accept an election, a commit, a crash and the next leader")
     void allowsACorrectRun() {
-        committed();
-        stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
-        stage.step(N2).commits(2).unsynced();
-        stage.oracle.onApplied(N2, entry(2, 1, "x"), 2, RESULT);
-        stage.restarts(N1, state(1, N1), noOp(1, 1), entry(2, 1, "x"));
-        stage.elect(N2, 2, N2, N3);
-        stage.replicate(noOp(3, 2), N1);
-        stage.step(N2).commits(3).unsynced();
-        stage.oracle.fullCheck();
+        commitTwoEntries();
+        cluster.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
+        cluster.step(N2).commits(2).unsynced();
+        cluster.oracle.onApplied(N2, entry(2, 1, "x"), 2, RESULT);
+        cluster.restarts(N1, state(1, N1), noOp(1, 1), entry(2, 1, "x"));
+        cluster.elect(N2, 2, N2, N3);
+        cluster.replicate(noOp(3, 2), N1);
+        cluster.step(N2).commits(3).unsynced();
+        cluster.oracle.fullCheck();
 
-        assertThat(stage.oracle.committed()).isEqualTo(3);
-        assertThat(stage.oracle.leaders()).isEqualTo(2);
+        assertThat(cluster.oracle.committed()).isEqualTo(3);
+        assertThat(cluster.oracle.leaders()).isEqualTo(2);
     }
 
     @Test
     @DisplayName("reject two leaders of one term (S1)")
     void twoLeaders() {
-        stage.elect(N1, 1, N1, N2);
-        stage.collectsVotes(N3, 1, N3);
+        cluster.elect(N1, 1, N1, N2);
+        cluster.collectsVotes(N3, 1, N3);
 
-        assertViolates("S1", () -> stage.step(N3).leads().appends(noOp(1, 1)).unsynced());
+        assertViolates("S1", () -> cluster.step(N3).leads().appends(noOp(1, 1)).unsynced());
     }
 
     @Test
     @DisplayName("reject a leader without the votes of a majority (S1)")
     void leaderWithoutVotes() {
-        assertViolates("S1", () -> stage.elect(N1, 1, N1));
+        assertViolates("S1", () -> cluster.elect(N1, 1, N1));
     }
 
     @Test
     @DisplayName("reject a leader's message from a server that did not win that term (S1)")
     void sendsAsUnelectedLeader() {
-        stage.elect(N1, 1, N1, N2);
+        cluster.elect(N1, 1, N1, N2);
 
-        assertViolates("S1", () -> stage.oracle.onSent(new Heartbeat(2, N1, N2, 0, 1)));
+        assertViolates("S1", () -> cluster.oracle.onSent(new Heartbeat(2, N1, N2, 0, 1)));
     }
 
     @Test
     @DisplayName("reject a leader that overwrites its own entries (S2)")
     void leaderReplaces() {
-        stage.elect(N1, 1, N1, N2);
-        stage.step(N1).appends(entry(2, 1, "x")).synced();
+        cluster.elect(N1, 1, N1, N2);
+        cluster.step(N1).appends(entry(2, 1, "x")).synced();
 
-        assertViolates("S2", () -> stage.step(N1).appends(entry(2, 1, "y")).unsynced());
+        assertViolates("S2", () -> cluster.step(N1).appends(entry(2, 1, "y")).unsynced());
     }
 
     @Test
     @DisplayName("reject two entries with the same index and term that differ (S3)")
     void entriesDiffer() {
-        stage.elect(N1, 1, N1, N2);
-        stage.step(N1).appends(entry(2, 1, "x")).synced();
+        cluster.elect(N1, 1, N1, N2);
+        cluster.step(N1).appends(entry(2, 1, "x")).synced();
 
         assertViolates(
-                "S3", () -> stage.step(N2).appends(noOp(1, 1), entry(2, 1, "y")).unsynced());
+                "S3",
+                () -> cluster.step(N2).appends(noOp(1, 1), entry(2, 1, "y")).unsynced());
     }
 
     @Test
     @DisplayName("reject equal entries after different prefixes, also with three terms at one index (S3)")
     void prefixesDiffer() {
-        stage.elect(N1, 1, N1, N2);
-        stage.step(N2).term(3).appends(noOp(1, 2)).unsynced();
-        stage.step(N3).term(3).appends(entry(1, 3, "z")).unsynced();
-        stage.step(N3).term(4).appends(entry(2, 4, "same")).unsynced();
+        cluster.elect(N1, 1, N1, N2);
+        cluster.step(N2).term(3).appends(noOp(1, 2)).unsynced();
+        cluster.step(N3).term(3).appends(entry(1, 3, "z")).unsynced();
+        cluster.step(N3).term(4).appends(entry(2, 4, "same")).unsynced();
 
         assertViolates(
-                "S3", () -> stage.step(N2).term(4).appends(entry(2, 4, "same")).unsynced());
+                "S3",
+                () -> cluster.step(N2).term(4).appends(entry(2, 4, "same")).unsynced());
     }
 
     @Test
     @DisplayName("reject a leader that lacks a committed entry (S4)")
     void leaderLacksCommitted() {
-        committed();
+        commitTwoEntries();
 
-        assertViolates("S4", () -> stage.elect(N3, 2, N2, N3));
+        assertViolates("S4", () -> cluster.elect(N3, 2, N2, N3));
     }
 
     @Test
     @DisplayName("reject an old leader's commit of an entry that a later leader lacks (S4)")
     void commitsAnEntryThatALaterLeaderLacks() {
-        Stage five = Stage.of(5, 0);
+        ScriptedCluster five = ScriptedCluster.of(5, 0);
         five.elect(N1, 1, N1, N2, N3);
         five.step(N1).appends(entry(2, 1, "x")).synced();
         five.replicate(noOp(1, 1), N2, N3, N4);
@@ -131,7 +133,7 @@ class SafetyOracleTest {
     @Test
     @DisplayName("accept a candidate that wins late, in a term before the last commit")
     void allowsALateWinner() {
-        Stage five = Stage.of(5, 0);
+        ScriptedCluster five = ScriptedCluster.of(5, 0);
         five.collectsVotes(N5, 1, N5, N4, N3);
         five.elect(N1, 2, N1, N2, N3);
         five.replicate(noOp(1, 2), N2, N3);
@@ -145,99 +147,99 @@ class SafetyOracleTest {
     @Test
     @DisplayName("reject applying an entry other than the committed one (S5)")
     void appliesAnother() {
-        committed();
+        commitTwoEntries();
 
-        assertViolates("S5", () -> stage.oracle.onApplied(N1, entry(2, 1, "y"), 2, RESULT));
+        assertViolates("S5", () -> cluster.oracle.onApplied(N1, entry(2, 1, "y"), 2, RESULT));
     }
 
     @Test
     @DisplayName("reject applying an entry that the server does not know to be committed (S5)")
     void appliesEarly() {
-        committed();
+        commitTwoEntries();
 
-        assertViolates("S5", () -> stage.oracle.onApplied(N2, entry(2, 1, "x"), 2, RESULT));
+        assertViolates("S5", () -> cluster.oracle.onApplied(N2, entry(2, 1, "x"), 2, RESULT));
     }
 
     @Test
     @DisplayName("reject applying an entry twice, or skipping one (S5)")
     void appliesOutOfOrder() {
-        committed();
-        stage.step(N1).appends(entries(3, 4, 1)).synced();
-        stage.replicate(entries(3, 4, 1), N2);
-        stage.step(N1).commits(4).unsynced();
-        stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
+        commitTwoEntries();
+        cluster.step(N1).appends(entries(3, 4, 1)).synced();
+        cluster.replicate(entries(3, 4, 1), N2);
+        cluster.step(N1).commits(4).unsynced();
+        cluster.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
 
-        assertViolates("S5", () -> stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT));
-        assertViolates("S5", () -> stage.oracle.onApplied(N1, entries(3, 4, 1), 4, RESULT));
+        assertViolates("S5", () -> cluster.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT));
+        assertViolates("S5", () -> cluster.oracle.onApplied(N1, entries(3, 4, 1), 4, RESULT));
     }
 
     @Test
     @DisplayName("reject different results for the same command (S5)")
-    void answersDiffer() {
-        committed();
-        stage.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
-        stage.step(N2).commits(2).unsynced();
+    void resultsDiffer() {
+        commitTwoEntries();
+        cluster.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
+        cluster.step(N2).commits(2).unsynced();
 
-        assertViolates("S5", () -> stage.oracle.onApplied(N2, entry(2, 1, "x"), 2, new byte[] {9}));
+        assertViolates("S5", () -> cluster.oracle.onApplied(N2, entry(2, 1, "x"), 2, new byte[] {9}));
     }
 
     @Test
     @DisplayName("reject a server that considers a different entry committed (S6)")
     void commitsAnother() {
-        committed();
-        stage.step(N3).term(1).appends(noOp(1, 1)).unsynced();
-        stage.step(N3).term(2).appends(entry(2, 2, "y")).unsynced();
+        commitTwoEntries();
+        cluster.step(N3).term(1).appends(noOp(1, 1)).unsynced();
+        cluster.step(N3).term(2).appends(entry(2, 2, "y")).unsynced();
 
-        assertViolates("S6", () -> stage.step(N3).commits(2).unsynced());
+        assertViolates("S6", () -> cluster.step(N3).commits(2).unsynced());
     }
 
     @Test
     @DisplayName("reject a commit of an entry that is not durable on a majority (S7)")
     void commitsEarly() {
-        stage.elect(N1, 1, N1, N2);
-        stage.step(N2).appends(noOp(1, 1)).unsynced();
+        cluster.elect(N1, 1, N1, N2);
+        cluster.step(N2).appends(noOp(1, 1)).unsynced();
 
-        assertViolates("S7", () -> stage.step(N1).commits(1).unsynced());
+        assertViolates("S7", () -> cluster.step(N1).commits(1).unsynced());
     }
 
     @Test
     @DisplayName("reject a committed entry that a disk later drops, in the full check (S7)")
     void dropsCommitted() {
-        committed();
-        stage.step(N2).appends(noOp(1, 1)).synced();
+        commitTwoEntries();
+        cluster.step(N2).appends(noOp(1, 1)).synced();
 
-        assertViolates("S7", stage.oracle::fullCheck);
+        assertViolates("S7", cluster.oracle::fullCheck);
     }
 
     @Test
     @DisplayName("reject a leader that commits an entry of an earlier term because a majority has it (S8)")
     void commitsAnEarlierTerm() {
-        stage.elect(N1, 1, N1, N2);
-        stage.elect(N1, 2, N1, N2);
-        stage.replicate(noOp(1, 1), N2);
+        cluster.elect(N1, 1, N1, N2);
+        cluster.elect(N1, 2, N1, N2);
+        cluster.replicate(noOp(1, 1), N2);
 
-        assertViolates("S8", () -> stage.step(N1).commits(1).unsynced());
+        assertViolates("S8", () -> cluster.step(N1).commits(1).unsynced());
     }
 
     @Test
     @DisplayName("reject a follower that learns of a commit before any leader (S8)")
     void followerCommits() {
-        stage.elect(N1, 1, N1, N2);
-        stage.replicate(noOp(1, 1), N2);
+        cluster.elect(N1, 1, N1, N2);
+        cluster.replicate(noOp(1, 1), N2);
 
-        assertViolates("S8", () -> stage.step(N2).commits(1).unsynced());
+        assertViolates("S8", () -> cluster.step(N2).commits(1).unsynced());
     }
 
     @Test
     @DisplayName("reject a log that differs from the server's committed prefix, in the full check (S9)")
     void losesItsPrefix() {
-        CommittedLog committedLog = new CommittedLog(stage.initialMembership);
-        LogMirror right = new LogMirror(committedLog, new MembershipRows.Row(0, stage.initialMembership));
+        CommittedLog committedLog = new CommittedLog(cluster.initialMembership);
+        LogMirror right = new LogMirror(committedLog, new MembershipRows.Row(0, cluster.initialMembership));
         right.append(entry(1, 1, "x"), EntryHashes.of(entry(1, 1, "x")));
         committedLog.extend(right, 1, 1);
-        ServerView view = new ServerView(N1, Optional.empty(), committedLog, stage.initialMembership);
+        ServerView view = new ServerView(N1, Optional.empty(), committedLog, cluster.initialMembership);
         view.log.append(entry(1, 1, "y"), EntryHashes.of(entry(1, 1, "y")));
-        view.hasLived = true;
+        view.hasStarted = true;
         view.commitIndex = 1;
         List<ServerView> servers = new ArrayList<>(List.of(view));
 
@@ -247,15 +249,15 @@ class SafetyOracleTest {
     @Test
     @DisplayName("reject a durable log that ends in a later term but lacks a committed entry (S10)")
     void upToDateButIncomplete() {
-        committed();
+        commitTwoEntries();
 
-        assertViolates("S10", () -> stage.step(N3).term(2).appends(noOp(1, 2)).synced());
+        assertViolates("S10", () -> cluster.step(N3).term(2).appends(noOp(1, 2)).synced());
     }
 
     @Test
     @DisplayName("accept overwriting an entry on a majority, as figure 8 allows")
     void allowsFigure8() {
-        Stage five = Stage.of(5, 0);
+        ScriptedCluster five = ScriptedCluster.of(5, 0);
         EntryRun ofTerm2 = entry(2, 2, "two");
         five.elect(N1, 1, N1, N2, N3);
         five.replicate(noOp(1, 1), N2, N3, N4, N5);
@@ -280,7 +282,7 @@ class SafetyOracleTest {
     @Test
     @DisplayName("accept an indirect commit while another server has an entry of a later term at that index")
     void allowsALaterTermBesideAnIndirectCommitment() {
-        Stage five = Stage.of(5, 0);
+        ScriptedCluster five = ScriptedCluster.of(5, 0);
         EntryRun ofTerm2 = entry(2, 2, "two");
         five.elect(N1, 1, N1, N2, N3);
         five.replicate(noOp(1, 1), N2, N3, N4, N5);

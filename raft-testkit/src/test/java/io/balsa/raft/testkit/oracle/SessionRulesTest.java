@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.session.SessionAnswer;
@@ -22,7 +22,8 @@ class SessionRulesTest {
     private static final long SESSION = 10;
     private static final long EXPIRY = 20;
     private static final byte[] RESULT = "result".getBytes(UTF_8);
-    private static final SessionRequest OF_ANOTHER = new SessionRequest.Command(13, 1, 0, ByteBuffer.allocate(1));
+    private static final SessionRequest OTHER_SESSION_COMMAND =
+            new SessionRequest.Command(13, 1, 0, ByteBuffer.allocate(1));
 
     private SessionRules rules = new SessionRules();
 
@@ -36,8 +37,8 @@ class SessionRulesTest {
         rules.onApplied(run, index, answer.encode());
     }
 
-    private static SessionRequest command(long sequence, long acknowledgedUpTo, String what) {
-        return new SessionRequest.Command(SESSION, sequence, acknowledgedUpTo, ByteBuffer.wrap(what.getBytes(UTF_8)));
+    private static SessionRequest command(long sequence, long acknowledgedUpTo, String text) {
+        return new SessionRequest.Command(SESSION, sequence, acknowledgedUpTo, ByteBuffer.wrap(text.getBytes(UTF_8)));
     }
 
     private static SessionAnswer executed(long index, boolean repeated) {
@@ -78,7 +79,7 @@ class SessionRulesTest {
     void reclaimsTooEarly() {
         fill();
 
-        assertViolates("R4", () -> applies(14, OF_ANOTHER, executed(14, false)));
+        assertViolates("R4", () -> applies(14, OTHER_SESSION_COMMAND, executed(14, false)));
     }
 
     @Test
@@ -87,7 +88,7 @@ class SessionRulesTest {
         fill();
         activateLevelThree(14);
 
-        assertViolates("R4", () -> applies(15, OF_ANOTHER, refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED)));
+        assertViolates("R4", () -> applies(15, OTHER_SESSION_COMMAND, refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED)));
     }
 
     @Test
@@ -95,7 +96,7 @@ class SessionRulesTest {
     void runsAgainAfterReclaiming() {
         fill();
         activateLevelThree(14);
-        applies(15, OF_ANOTHER, executed(15, false));
+        applies(15, OTHER_SESSION_COMMAND, executed(15, false));
         applies(16, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
 
         assertViolates("R4", () -> applies(17, command(2, 0, "b"), executed(17, false)));
@@ -131,7 +132,7 @@ class SessionRulesTest {
     private void restoreAt(long index) {
         SessionRules before = rules;
         rules = new SessionRules();
-        rules.beginWith(before, 1, index);
+        rules.copyPrefixOf(before, 1, index);
     }
 
     @Test

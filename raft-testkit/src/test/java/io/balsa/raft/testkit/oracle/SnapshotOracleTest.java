@@ -1,16 +1,16 @@
 package io.balsa.raft.testkit.oracle;
 
-import static io.balsa.raft.testkit.oracle.Stage.N1;
-import static io.balsa.raft.testkit.oracle.Stage.N2;
-import static io.balsa.raft.testkit.oracle.Stage.N3;
-import static io.balsa.raft.testkit.oracle.Stage.assertViolates;
-import static io.balsa.raft.testkit.oracle.Stage.change;
-import static io.balsa.raft.testkit.oracle.Stage.entries;
-import static io.balsa.raft.testkit.oracle.Stage.entry;
-import static io.balsa.raft.testkit.oracle.Stage.noOp;
-import static io.balsa.raft.testkit.oracle.Stage.snapshot;
-import static io.balsa.raft.testkit.oracle.Stage.state;
-import static io.balsa.raft.testkit.oracle.Stage.voters;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N1;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.N3;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.membershipEntry;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.noOp;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.snapshot;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.state;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
@@ -32,31 +32,31 @@ class SnapshotOracleTest {
 
     private static final byte[] RESULT = {1};
 
-    private final Stage stage = Stage.of(3, 0);
-    private final SnapshotInfo upTo2 = snapshot(2, 1, 0, stage.initialMembership);
-    private final SnapshotInfo upTo4 = snapshot(4, 1, 0, stage.initialMembership);
+    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+    private final SnapshotInfo upTo2 = snapshot(2, 1, 0, cluster.initialMembership);
+    private final SnapshotInfo upTo4 = snapshot(4, 1, 0, cluster.initialMembership);
 
     /** Server 1 leads term 1; a no-op and three commands are committed, on servers 1 and 2; 3 has voted and has nothing. */
     @BeforeEach
     void commit() {
-        stage.elect(N1, 1, N1, N2, N3);
-        stage.step(N1).appends(entries(2, 4, 1)).synced();
-        stage.step(N2).appends(noOp(1, 1), entries(2, 4, 1)).synced();
-        stage.step(N1).commits(4).unsynced();
-        stage.step(N2).commits(4).unsynced();
+        cluster.elect(N1, 1, N1, N2, N3);
+        cluster.step(N1).appends(entries(2, 4, 1)).synced();
+        cluster.step(N2).appends(noOp(1, 1), entries(2, 4, 1)).synced();
+        cluster.step(N1).commits(4).unsynced();
+        cluster.step(N2).commits(4).unsynced();
     }
 
     private void applies(NodeId id, long from, long to) {
         for (long index = from; index <= to; index++) {
-            stage.oracle.onApplied(id, entries(2, 4, 1), index, RESULT);
+            cluster.oracle.onApplied(id, entries(2, 4, 1), index, RESULT);
         }
     }
 
     /** Server 3 receives the snapshot, installs it, and restores its state machine from it. */
     private void install(SnapshotInfo snapshot) {
-        stage.receives(N3, snapshot);
-        stage.step(N3).installs(snapshot).synced();
-        stage.oracle.onRestored(N3, snapshot);
+        cluster.receives(N3, snapshot);
+        cluster.step(N3).installs(snapshot).synced();
+        cluster.oracle.onRestored(N3, snapshot);
     }
 
     private static InstallSnapshot chunk(SnapshotInfo snapshot) {
@@ -67,24 +67,24 @@ class SnapshotOracleTest {
     @DisplayName("accept a snapshot that is taken, sent, installed, restored, extended and recovered")
     void allowsACorrectRun() {
         applies(N1, 2, 2);
-        stage.snaps(N1, upTo2);
-        stage.step(N1).drops(2).unsynced();
-        stage.oracle.onSent(chunk(upTo2));
-        stage.oracle.onSent(new InstallSnapshotReply(1, N3, N1, upTo2.last(), 0));
+        cluster.takesSnapshot(N1, upTo2);
+        cluster.step(N1).compactsTo(2).unsynced();
+        cluster.oracle.onSent(chunk(upTo2));
+        cluster.oracle.onSent(new InstallSnapshotReply(1, N3, N1, upTo2.last(), 0));
         install(upTo2);
-        stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2));
-        stage.replicate(entries(3, 4, 1), N3);
-        stage.step(N3).commits(4).unsynced();
+        cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2));
+        cluster.replicate(entries(3, 4, 1), N3);
+        cluster.step(N3).commits(4).unsynced();
         applies(N3, 3, 4);
-        stage.step(N1).appends(entry(5, 1, "x")).synced();
-        stage.replicate(entry(5, 1, "x"), N3);
-        stage.step(N1).commits(5).unsynced(); // on 1 and 3, which have no entry 1
-        stage.restartsAfter(N3, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
-        stage.oracle.onRestored(N3, upTo2);
-        stage.restartsAfter(N1, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
-        stage.oracle.fullCheck();
+        cluster.step(N1).appends(entry(5, 1, "x")).synced();
+        cluster.replicate(entry(5, 1, "x"), N3);
+        cluster.step(N1).commits(5).unsynced(); // on 1 and 3, which have no entry 1
+        cluster.restartsAfterSnapshot(N3, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
+        cluster.oracle.onRestored(N3, upTo2);
+        cluster.restartsAfterSnapshot(N1, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
+        cluster.oracle.fullCheck();
 
-        assertThat(stage.oracle.committed()).isEqualTo(5);
+        assertThat(cluster.oracle.committed()).isEqualTo(5);
     }
 
     @Nested
@@ -93,24 +93,24 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject a snapshot whose index differs from the applied index (S5)")
-        void wrongLabel() {
+        void wrongIndex() {
             applies(N1, 2, 3);
 
-            assertViolates("S5", () -> stage.snaps(N1, upTo4));
-            assertViolates("S5", () -> stage.snaps(N1, upTo2));
+            assertViolates("S5", () -> cluster.takesSnapshot(N1, upTo4));
+            assertViolates("S5", () -> cluster.takesSnapshot(N1, upTo2));
         }
 
         @Test
         @DisplayName("accept a timely capture followed by further applies, or by entries that are not commands")
         void allowsLate() {
-            stage.step(N1).appends(noOp(5, 1)).synced();
-            stage.replicate(noOp(5, 1), N2);
-            stage.step(N1).commits(5).unsynced();
+            cluster.step(N1).appends(noOp(5, 1)).synced();
+            cluster.replicate(noOp(5, 1), N2);
+            cluster.step(N1).commits(5).unsynced();
             applies(N1, 2, 2);
-            stage.oracle.onCaptured(N1);
+            cluster.oracle.onCaptured(N1);
             applies(N1, 3, 4);
-            stage.oracle.onSnapshotTaken(N1, upTo2);
-            stage.snaps(N1, snapshot(5, 1, 0, stage.initialMembership));
+            cluster.oracle.onSnapshotTaken(N1, upTo2);
+            cluster.takesSnapshot(N1, snapshot(5, 1, 0, cluster.initialMembership));
         }
 
         @Test
@@ -118,39 +118,39 @@ class SnapshotOracleTest {
         void notCaptured() {
             applies(N1, 2, 2);
 
-            assertViolates("S5", () -> stage.oracle.onSnapshotTaken(N1, upTo2));
+            assertViolates("S5", () -> cluster.oracle.onSnapshotTaken(N1, upTo2));
         }
 
         @Test
         @DisplayName("reject a snapshot of uncommitted entries (S6)")
         void uncommitted() {
             applies(N1, 2, 4);
-            stage.step(N1).appends(entry(5, 1, "x")).synced();
+            cluster.step(N1).appends(entry(5, 1, "x")).synced();
 
-            assertViolates("S6", () -> stage.snaps(N1, snapshot(5, 1, 0, stage.initialMembership)));
-            assertViolates("S6", () -> stage.snaps(N1, snapshot(4, 2, 0, stage.initialMembership)));
+            assertViolates("S6", () -> cluster.takesSnapshot(N1, snapshot(5, 1, 0, cluster.initialMembership)));
+            assertViolates("S6", () -> cluster.takesSnapshot(N1, snapshot(4, 2, 0, cluster.initialMembership)));
         }
 
         @Test
         @DisplayName("reject a snapshot with an earlier or later membership than that at its index (M8)")
         void wrongMembership() {
-            stage.step(N1)
-                    .appends(change(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
+            cluster.step(N1)
+                    .appends(membershipEntry(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
                     .synced();
-            stage.step(N2)
-                    .appends(change(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
+            cluster.step(N2)
+                    .appends(membershipEntry(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
                     .synced();
-            stage.step(N3)
-                    .appends(noOp(1, 1), entries(2, 4, 1), change(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
+            cluster.step(N3)
+                    .appends(noOp(1, 1), entries(2, 4, 1), membershipEntry(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
                     .synced();
-            stage.step(N1).commits(6).unsynced();
+            cluster.step(N1).commits(6).unsynced();
             applies(N1, 2, 4);
 
-            assertViolates("M8", () -> stage.snaps(N1, snapshot(4, 1, 0, voters(1, 2, 3, 4))));
-            stage.oracle.onApplied(N1, entry(6, 1, "x"), 6, RESULT);
-            assertViolates("M8", () -> stage.snaps(N1, snapshot(6, 1, 0, stage.initialMembership)));
-            assertViolates("M8", () -> stage.snaps(N1, snapshot(6, 1, 4, voters(1, 2, 3, 4))));
-            stage.snaps(N1, snapshot(6, 1, 5, voters(1, 2, 3, 4)));
+            assertViolates("M8", () -> cluster.takesSnapshot(N1, snapshot(4, 1, 0, voters(1, 2, 3, 4))));
+            cluster.oracle.onApplied(N1, entry(6, 1, "x"), 6, RESULT);
+            assertViolates("M8", () -> cluster.takesSnapshot(N1, snapshot(6, 1, 0, cluster.initialMembership)));
+            assertViolates("M8", () -> cluster.takesSnapshot(N1, snapshot(6, 1, 4, voters(1, 2, 3, 4))));
+            cluster.takesSnapshot(N1, snapshot(6, 1, 5, voters(1, 2, 3, 4)));
         }
     }
 
@@ -161,34 +161,34 @@ class SnapshotOracleTest {
         @Test
         @DisplayName("reject relying on, installing or sending a snapshot that is not on disk (D3)")
         void notDurable() {
-            assertViolates("D3", () -> stage.oracle.onStep(N3, new Input.SnapshotReceived(upTo2)));
-            assertViolates("D3", () -> stage.step(N3).installs(upTo2).unsynced());
-            assertViolates("D3", () -> stage.oracle.onSent(chunk(upTo2)));
+            assertViolates("D3", () -> cluster.oracle.onStep(N3, new Input.SnapshotReceived(upTo2)));
+            assertViolates("D3", () -> cluster.step(N3).installs(upTo2).unsynced());
+            assertViolates("D3", () -> cluster.oracle.onSent(chunk(upTo2)));
         }
 
         @Test
         @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
         void wrong() {
-            assertViolates("S6", () -> stage.receives(N3, snapshot(5, 1, 0, stage.initialMembership)));
-            assertViolates("M8", () -> stage.receives(N3, snapshot(4, 1, 0, voters(1, 2))));
+            assertViolates("S6", () -> cluster.receives(N3, snapshot(5, 1, 0, cluster.initialMembership)));
+            assertViolates("M8", () -> cluster.receives(N3, snapshot(4, 1, 0, voters(1, 2))));
         }
 
         @Test
         @DisplayName("reject a snapshot below the commit index (D5)")
         void old() {
-            stage.receives(N2, upTo2);
+            cluster.receives(N2, upTo2);
 
-            assertViolates("D5", () -> stage.step(N2).installs(upTo2).unsynced());
+            assertViolates("D5", () -> cluster.step(N2).installs(upTo2).unsynced());
         }
 
         @Test
         @DisplayName("reject a snapshot that replaces a leader's log (S2)")
         void onLeader() {
-            stage.restarts(N2, state(1, N1), noOp(1, 1), entries(2, 4, 1));
-            stage.elect(N2, 2, N2, N3);
-            stage.receives(N2, upTo4);
+            cluster.restarts(N2, state(1, N1), noOp(1, 1), entries(2, 4, 1));
+            cluster.elect(N2, 2, N2, N3);
+            cluster.receives(N2, upTo4);
 
-            assertViolates("S2", () -> stage.step(N2).installs(upTo4).unsynced());
+            assertViolates("S2", () -> cluster.step(N2).installs(upTo4).unsynced());
         }
 
         @Test
@@ -196,7 +196,8 @@ class SnapshotOracleTest {
         void entriesBelow() {
             install(upTo4);
 
-            assertViolates("D5", () -> stage.step(N3).appends(entry(4, 1, "y")).unsynced());
+            assertViolates(
+                    "D5", () -> cluster.step(N3).appends(entry(4, 1, "y")).unsynced());
         }
 
         @Test
@@ -204,44 +205,45 @@ class SnapshotOracleTest {
         void gap() {
             install(upTo2);
 
-            assertViolates("D6", () -> stage.step(N3).appends(entry(4, 1, "c4")).unsynced());
+            assertViolates(
+                    "D6", () -> cluster.step(N3).appends(entry(4, 1, "c4")).unsynced());
         }
 
         @Test
         @DisplayName("reject an acknowledgement of later entries that are not on disk (D3)")
         void acknowledged() {
-            stage.receives(N3, upTo2);
-            stage.step(N3)
+            cluster.receives(N3, upTo2);
+            cluster.step(N3)
                     .installs(upTo2)
                     .appends(entries(3, 4, 1))
                     .believesDurable(2)
                     .unsynced();
 
-            assertViolates("D3", () -> stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 4)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 4)));
         }
 
         @Test
         @DisplayName("reject a restore that moves the state machine backwards (D1)")
         void restoredBack() {
             applies(N1, 2, 3);
-            stage.oracle.onCaptured(N1);
-            stage.receives(N1, upTo2);
+            cluster.oracle.onCaptured(N1);
+            cluster.receives(N1, upTo2);
 
-            assertViolates("D1", () -> stage.oracle.onRestored(N1, upTo2));
+            assertViolates("D1", () -> cluster.oracle.onRestored(N1, upTo2));
         }
 
         @Test
         @DisplayName("reject a restore from a snapshot that the server does not have (S5)")
         void restoredFromNothing() {
-            assertViolates("S5", () -> stage.oracle.onRestored(N1, upTo4));
+            assertViolates("S5", () -> cluster.oracle.onRestored(N1, upTo4));
         }
 
         @Test
         @DisplayName("reject a state machine that continues after a snapshot without restoring it (S5)")
         void notRestored() {
-            stage.receives(N3, upTo2);
-            stage.step(N3).installs(upTo2).appends(entries(3, 4, 1)).synced();
-            stage.step(N3).commits(4).unsynced();
+            cluster.receives(N3, upTo2);
+            cluster.step(N3).installs(upTo2).appends(entries(3, 4, 1)).synced();
+            cluster.step(N3).commits(4).unsynced();
 
             assertViolates("S5", () -> applies(N3, 3, 3));
         }
@@ -255,68 +257,71 @@ class SnapshotOracleTest {
         @DisplayName("reject entries that no durable snapshot covers (D6)")
         void uncovered() {
             applies(N1, 2, 2);
-            stage.snaps(N1, upTo2);
+            cluster.takesSnapshot(N1, upTo2);
 
-            assertViolates("D6", () -> stage.step(N1).drops(3).unsynced());
+            assertViolates("D6", () -> cluster.step(N1).compactsTo(3).unsynced());
         }
 
         @Test
         @DisplayName("reject a log whose start moves backwards (D1)")
         void beginsEarlier() {
             applies(N1, 2, 2);
-            stage.snaps(N1, upTo2);
-            stage.step(N1).drops(2).unsynced();
+            cluster.takesSnapshot(N1, upTo2);
+            cluster.step(N1).compactsTo(2).unsynced();
 
-            assertViolates("D1", () -> stage.step(N1).begins(1).unsynced());
+            assertViolates("D1", () -> cluster.step(N1).logBeginsAfter(1).unsynced());
         }
     }
 
     @Nested
     @DisplayName("for restarts")
-    class Found {
+    class AfterRestart {
 
         @Test
         @DisplayName("reject an older or missing snapshot, unless corruption destroyed the newest (D1)")
         void isLost() {
             applies(N1, 2, 4);
-            stage.snaps(N1, upTo4);
+            cluster.takesSnapshot(N1, upTo4);
 
-            assertViolates("D1", () -> stage.restarts(N1, state(1, N1), noOp(1, 1), entries(2, 4, 1)));
-            stage.oracle.onCorrupted(N1);
-            stage.restarts(N1, state(1, N1), noOp(1, 1), entries(2, 4, 1));
+            assertViolates("D1", () -> cluster.restarts(N1, state(1, N1), noOp(1, 1), entries(2, 4, 1)));
+            cluster.oracle.onCorrupted(N1);
+            cluster.restarts(N1, state(1, N1), noOp(1, 1), entries(2, 4, 1));
         }
 
         @Test
         @DisplayName("accept a snapshot that became durable just before a crash, without being reported")
         void notReported() {
             applies(N1, 2, 4);
-            stage.restartsWith(N1, upTo4, state(1, N1), noOp(1, 1), entries(2, 4, 1));
-            stage.oracle.onRestored(N1, upTo4);
-            stage.oracle.fullCheck();
+            cluster.restartsWithUncompactedLog(N1, upTo4, state(1, N1), noOp(1, 1), entries(2, 4, 1));
+            cluster.oracle.onRestored(N1, upTo4);
+            cluster.oracle.fullCheck();
         }
 
         @Test
         @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
         void isWrong() {
             assertViolates(
-                    "S6", () -> stage.restartsAfter(N3, snapshot(5, 1, 0, stage.initialMembership), state(1, N1)));
-            assertViolates("M8", () -> stage.restartsAfter(N3, snapshot(4, 1, 0, voters(2, 3)), state(1, N1)));
+                    "S6",
+                    () -> cluster.restartsAfterSnapshot(
+                            N3, snapshot(5, 1, 0, cluster.initialMembership), state(1, N1)));
+            assertViolates(
+                    "M8", () -> cluster.restartsAfterSnapshot(N3, snapshot(4, 1, 0, voters(2, 3)), state(1, N1)));
         }
 
         @Test
         @DisplayName("accept a log that was dropped because it ended before the snapshot")
         void logIsShort() {
-            stage.step(N3).appends(noOp(1, 1)).synced();
-            stage.oracle.onSnapshotReceived(N3, upTo4);
-            stage.restartsAfter(N3, upTo4, state(1, N1));
-            stage.oracle.onRestored(N3, upTo4);
-            stage.oracle.fullCheck();
+            cluster.step(N3).appends(noOp(1, 1)).synced();
+            cluster.oracle.onSnapshotReceived(N3, upTo4);
+            cluster.restartsAfterSnapshot(N3, upTo4, state(1, N1));
+            cluster.oracle.onRestored(N3, upTo4);
+            cluster.oracle.fullCheck();
         }
 
         @Test
         @DisplayName("accept a log that was dropped because it conflicted with the snapshot")
         void logContradicts() {
-            Stage other = Stage.of(3, 0);
+            ScriptedCluster other = ScriptedCluster.of(3, 0);
             other.elect(N3, 1, N3, N2);
             other.step(N3).appends(entries(2, 4, 1)).synced();
             other.elect(N1, 2, N1, N2);
@@ -325,36 +330,36 @@ class SnapshotOracleTest {
             SnapshotInfo upTo1 = snapshot(1, 2, 0, other.initialMembership);
             other.oracle.onSnapshotReceived(N3, upTo1);
             other.step(N3).unsynced(); // its core has not been notified yet, and may continue as before
-            other.restartsAfter(N3, upTo1, new HardState(2, Optional.empty()));
+            other.restartsAfterSnapshot(N3, upTo1, new HardState(2, Optional.empty()));
             other.oracle.fullCheck();
         }
 
         @Test
         @DisplayName("reject a log that was dropped although it matches the snapshot (D7)")
-        void droppedInVain() {
+        void matchingLogDropped() {
             applies(N2, 2, 2);
-            stage.snaps(N2, upTo2);
+            cluster.takesSnapshot(N2, upTo2);
 
-            assertViolates("D7", () -> stage.restartsAfter(N2, upTo2, state(1, N1)));
+            assertViolates("D7", () -> cluster.restartsAfterSnapshot(N2, upTo2, state(1, N1)));
         }
 
         @Test
         @DisplayName("reject a log that lacks entries which were never compacted (D7)")
         void beginsLate() {
             applies(N2, 2, 2);
-            stage.snaps(N2, upTo2);
+            cluster.takesSnapshot(N2, upTo2);
 
-            assertViolates("D7", () -> stage.restartsAfter(N2, upTo2, state(1, N1), entries(3, 4, 1)));
+            assertViolates("D7", () -> cluster.restartsAfterSnapshot(N2, upTo2, state(1, N1), entries(3, 4, 1)));
         }
 
         @Test
         @DisplayName("reject the loss of acknowledged entries after a snapshot (D4)")
-        void acknowledgedIsGone() {
+        void acknowledgedEntriesLost() {
             install(upTo2);
-            stage.replicate(entries(3, 4, 1), N3);
-            stage.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 4));
+            cluster.replicate(entries(3, 4, 1), N3);
+            cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 4));
 
-            assertViolates("D4", () -> stage.restartsAfter(N3, upTo2, state(1, N1)));
+            assertViolates("D4", () -> cluster.restartsAfterSnapshot(N3, upTo2, state(1, N1)));
         }
     }
 }

@@ -66,8 +66,8 @@ class SharedCrashTest {
     private static final class Trial implements SimulatedDisk.Faults {
 
         private final SimulatedDisk disk = new SimulatedDisk("disk", this);
-        private final List<List<Model>> sinceSync = new ArrayList<>();
-        private final int[] covered = new int[GROUPS];
+        private final List<List<Model>> possibleStates = new ArrayList<>();
+        private final int[] snapshotIndexes = new int[GROUPS];
         private final int seed;
         private final int point;
         private final Draws draws;
@@ -80,7 +80,7 @@ class SharedCrashTest {
             this.point = point;
             draws = new Draws(seed * 10_000L + point);
             for (int id = 0; id < GROUPS; id++) {
-                sinceSync.add(new ArrayList<>(List.of(new Model(false, 0, List.of()))));
+                possibleStates.add(new ArrayList<>(List.of(new Model(false, 0, List.of()))));
             }
         }
 
@@ -120,9 +120,9 @@ class SharedCrashTest {
             for (int step = 0; step < 70; step++) {
                 int id = step % 20 == 0 ? 0 : 1 + random.nextInt(GROUPS - 1); // group 0 is cold, so it gets moved
                 if (!latest(id).stored) {
-                    sinceSync.get(id).add(new Model(true, latest(id).term, List.of()));
+                    possibleStates.get(id).add(new Model(true, latest(id).term, List.of()));
                     host.open(id);
-                    settle(id);
+                    markDurable(id);
                 }
                 append(host, id, random);
                 if (step % 16 == 15) {
@@ -131,17 +131,17 @@ class SharedCrashTest {
                     snapshot(host, id, random.nextInt(3) - 1);
                 } else if (random.nextInt(3) == 0) {
                     host.group(id).sync();
-                    IntStream.range(0, GROUPS).forEach(this::settle);
+                    IntStream.range(0, GROUPS).forEach(this::markDurable);
                 }
                 host.storage.collect();
             }
             host.close();
-            IntStream.range(0, GROUPS).forEach(this::settle);
+            IntStream.range(0, GROUPS).forEach(this::markDurable);
         }
 
         private void append(TestHost host, int id, Random random) {
             Model before = latest(id);
-            int kept = Math.max(covered[id], before.log.size() - random.nextInt(3));
+            int kept = Math.max(snapshotIndexes[id], before.log.size() - random.nextInt(3));
             long term = before.term + (kept < before.log.size() || kept == 0 ? 1 : 0);
             EntryRun run = run(kept + 1, term, 1 + random.nextInt(3));
             expect(id, kept, run);
@@ -150,7 +150,7 @@ class SharedCrashTest {
         }
 
         private void expect(int id, int kept, EntryRun run) {
-            sinceSync
+            possibleStates
                     .get(id)
                     .add(new Model(
                             true,
@@ -160,34 +160,34 @@ class SharedCrashTest {
         }
 
         /** Installs a snapshot that ends before, at or beyond the end of the unsynced log. */
-        private void snapshot(TestHost host, int id, int beyond) {
+        private void snapshot(TestHost host, int id, int offsetFromEnd) {
             int size = latest(id).log.size();
-            if (beyond > 0) {
-                expect(id, size, run(size + 1, latest(id).term, beyond));
+            if (offsetFromEnd > 0) {
+                expect(id, size, run(size + 1, latest(id).term, offsetFromEnd));
             }
-            covered[id] = Math.max(covered[id] + 1, size + beyond);
-            List<LogEntry> prefix = latest(id).log.subList(0, covered[id]);
-            sinceSync.get(id).add(0, new Model(true, latest(id).term, prefix));
+            snapshotIndexes[id] = Math.max(snapshotIndexes[id] + 1, size + offsetFromEnd);
+            List<LogEntry> prefix = latest(id).log.subList(0, snapshotIndexes[id]);
+            possibleStates.get(id).add(0, new Model(true, latest(id).term, prefix));
             host.group(id)
                     .installSnapshot(
                             host.snapshot(id, prefix.get(prefix.size() - 1).position(), 10));
         }
 
         private void delete(TestHost host, int id) {
-            sinceSync.get(id).add(new Model(false, latest(id).term, List.of()));
-            covered[id] = 0;
+            possibleStates.get(id).add(new Model(false, latest(id).term, List.of()));
+            snapshotIndexes[id] = 0;
             host.group(id).close();
             host.storage.delete(id);
-            settle(id);
+            markDurable(id);
             host.storage.finishDeletion(id);
         }
 
         private Model latest(int id) {
-            return sinceSync.get(id).get(sinceSync.get(id).size() - 1);
+            return possibleStates.get(id).get(possibleStates.get(id).size() - 1);
         }
 
-        private void settle(int id) {
-            sinceSync.set(id, new ArrayList<>(List.of(latest(id))));
+        private void markDurable(int id) {
+            possibleStates.set(id, new ArrayList<>(List.of(latest(id))));
         }
 
         /** Whatever a recovery returns becomes the only state that the next one may find. */
@@ -195,7 +195,7 @@ class SharedCrashTest {
             host.storage.unfinishedDeletions().forEach(host.storage::finishDeletion);
             for (int id = 0; id < GROUPS; id++) {
                 String where = "seed " + seed + ", point " + point + ", group " + id;
-                List<Model> allowed = sinceSync.get(id);
+                List<Model> allowed = possibleStates.get(id);
                 boolean stored = host.storage.groups().contains(id);
                 allowed.removeIf(model -> model.stored != stored);
                 assertThat(allowed).as(where).isNotEmpty();
@@ -214,7 +214,7 @@ class SharedCrashTest {
                         || (base > 0 && !model.log.get(base - 1).position().equals(state.base())));
                 assertThat(allowed).as(where).isNotEmpty();
                 allowed.add(new Model(true, term, latest(id).log));
-                settle(id);
+                markDurable(id);
             }
             host.collect();
         }

@@ -190,14 +190,14 @@ class SharedFileStorageTest {
         TestHost host = new TestHost(disk);
         host.group(0).writeHardState(vote(1));
         host.group(0).append(run(1, 1, 1));
-        List<Boolean> answers = new ArrayList<>();
-        duringSync = () -> answers.add(CompletableFuture.supplyAsync(() -> !host.storage.isDeleted(0)
+        List<Boolean> results = new ArrayList<>();
+        duringSync = () -> results.add(CompletableFuture.supplyAsync(() -> !host.storage.isDeleted(0)
                         && host.storage.initialMembership(0).isPresent())
                 .join());
 
         host.group(0).sync();
 
-        assertThat(answers).containsExactly(true, true, true);
+        assertThat(results).containsExactly(true, true, true);
     }
 
     @Test

@@ -34,6 +34,6 @@ class LedgerTest {
         assertThat(ledger.violation())
                 .hasValueSatisfying(found ->
                         assertThat(found).hasMessageStartingWith("A1: ").hasMessageContaining("uncaught exception"));
-        assertThat(ledger.answers().of(Answers.Kind.UNKNOWN)).isZero();
+        assertThat(ledger.outcomes().of(OutcomeCounts.Kind.UNKNOWN)).isZero();
     }
 }

@@ -27,13 +27,13 @@ class RegisterHistoryTest {
 
     private long put(String value) {
         long id = history.put(1, "k", value, 0);
-        history.isCommand(id, bytes(value));
+        history.setCommand(id, bytes(value));
         return id;
     }
 
     private long delete() {
         long id = history.delete(1, "k", 0);
-        history.isCommand(id, bytes("delete"));
+        history.setCommand(id, bytes("delete"));
         return id;
     }
 
@@ -72,13 +72,13 @@ class RegisterHistoryTest {
             }
         }
         for (int i = 0; i < MANY; i++) {
-            acknowledge(puts.get(i), placeOf(i));
+            acknowledge(puts.get(i), indexOf(i));
         }
         assertThatCode(() -> history.check(false)).doesNotThrowAnyException();
     }
 
     /** A put comes after those with higher numbers, and after the deletions among them. */
-    private static long placeOf(int put) {
+    private static long indexOf(int put) {
         long deletions = 0;
         for (int i = put + 1; i < MANY; i++) {
             deletions += i % 3 == 0 ? 1 : 0;
@@ -88,7 +88,7 @@ class RegisterHistoryTest {
 
     @Test
     @DisplayName("places each of several equal commands at the index of its acknowledgement")
-    void equalOnes() {
+    void equalCommands() {
         long first = delete();
         long second = delete();
         put("a");

@@ -72,11 +72,11 @@ class SessionWatchTest {
     @Test
     @DisplayName("reject a late duplicate that is executed, or gets a different index or result")
     void repetitions() {
-        SessionWatch.requireRepetition(FIRST, executed(7, true, "done"));
+        SessionWatch.requireDuplicateAnswer(FIRST, executed(7, true, "done"));
 
-        assertViolates(() -> SessionWatch.requireRepetition(FIRST, executed(9, false, "done")));
-        assertViolates(() -> SessionWatch.requireRepetition(FIRST, executed(9, true, "done")));
-        assertViolates(() -> SessionWatch.requireRepetition(FIRST, executed(7, true, "not done")));
+        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(9, false, "done")));
+        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(9, true, "done")));
+        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(7, true, "not done")));
     }
 
     @ParameterizedTest
@@ -86,9 +86,9 @@ class SessionWatchTest {
         SessionAnswer refused = new SessionAnswer.Refused(reason);
         boolean isLate = reason == SessionRefusal.ALREADY_ACKNOWLEDGED || reason == SessionRefusal.SESSION_EXPIRED;
         if (isLate) {
-            SessionWatch.requireRepetition(FIRST, refused);
+            SessionWatch.requireDuplicateAnswer(FIRST, refused);
         } else {
-            assertViolates(() -> SessionWatch.requireRepetition(FIRST, refused));
+            assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, refused));
         }
     }
 

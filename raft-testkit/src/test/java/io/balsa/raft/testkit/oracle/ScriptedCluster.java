@@ -37,7 +37,7 @@ import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Scripted servers whose actions, right or wrong, are shown to an oracle. They begin started, with empty disks. */
-final class Stage {
+final class ScriptedCluster {
 
     static final NodeId N1 = NodeId.of(1);
     static final NodeId N2 = NodeId.of(2);
@@ -46,7 +46,7 @@ final class Stage {
     static final NodeId N5 = NodeId.of(5);
 
     /** A server's state, as last reported to the oracle. */
-    private static final class Actor {
+    private static final class Server {
         private long number;
         private long term;
         private RaftRole role = RaftRole.FOLLOWER;
@@ -56,7 +56,7 @@ final class Stage {
         private long baseIndex;
         private final NavigableMap<Long, Membership> memberships = new TreeMap<>();
 
-        private Actor(long index, Membership membership) {
+        private Server(long index, Membership membership) {
             memberships.put(index, membership);
         }
 
@@ -71,23 +71,23 @@ final class Stage {
 
     final SafetyOracle oracle;
     final Membership initialMembership;
-    private final SortedMap<NodeId, Actor> actors = new TreeMap<>();
+    private final SortedMap<NodeId, Server> servers = new TreeMap<>();
 
-    private Stage(Membership initialMembership, SafetyOracle oracle) {
+    private ScriptedCluster(Membership initialMembership, SafetyOracle oracle) {
         this.initialMembership = initialMembership;
         this.oracle = oracle;
         initialMembership.members().keySet().forEach(id -> starts(id, HardState.INITIAL));
     }
 
     /** Servers from 1 on, the last of which are learners. */
-    static Stage of(int voters, int learners) {
+    static ScriptedCluster of(int voters, int learners) {
         Membership initialMembership = membership(voters, learners);
-        return new Stage(initialMembership, new SafetyOracle(initialMembership));
+        return new ScriptedCluster(initialMembership, new SafetyOracle(initialMembership));
     }
 
-    static Stage of(int voters, int learners, RaftConfig config) {
+    static ScriptedCluster of(int voters, int learners, RaftConfig config) {
         Membership initialMembership = membership(voters, learners);
-        return new Stage(initialMembership, new SafetyOracle(initialMembership, config));
+        return new ScriptedCluster(initialMembership, new SafetyOracle(initialMembership, config));
     }
 
     private static Membership membership(int voters, int learners) {
@@ -131,7 +131,7 @@ final class Stage {
     }
 
     /** A membership at this index. */
-    static EntryRun change(long index, long term, Membership membership) {
+    static EntryRun membershipEntry(long index, long term, Membership membership) {
         return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }
 
@@ -162,14 +162,14 @@ final class Stage {
     }
 
     /** Asserts that the action violates this invariant. */
-    static void assertViolates(String invariant, ThrowingCallable act) {
-        Violation violation = catchThrowableOfType(Violation.class, act);
+    static void assertViolates(String invariant, ThrowingCallable action) {
+        Violation violation = catchThrowableOfType(Violation.class, action);
         assertThat(violation).as("a violation of " + invariant).isNotNull();
         assertThat(violation.invariant()).as(violation.getMessage()).isEqualTo(invariant);
     }
 
-    private Actor actor(NodeId id) {
-        return Objects.requireNonNull(actors.get(id), "no such server");
+    private Server server(NodeId id) {
+        return Objects.requireNonNull(servers.get(id), "no such server");
     }
 
     Step step(NodeId id) {
@@ -180,7 +180,7 @@ final class Stage {
     final class Step {
 
         private final NodeId id;
-        private final Actor actor;
+        private final Server server;
         private final List<Message> messages = new ArrayList<>();
         private final List<EntryRun> entries = new ArrayList<>();
         private final List<Notice> notices = new ArrayList<>();
@@ -190,11 +190,11 @@ final class Stage {
 
         private Step(NodeId id) {
             this.id = id;
-            this.actor = actor(id);
+            this.server = server(id);
         }
 
         Step term(long term) {
-            actor.term = term;
+            server.term = term;
             return this;
         }
 
@@ -204,55 +204,55 @@ final class Stage {
         }
 
         Step role(RaftRole role) {
-            actor.role = role;
+            server.role = role;
             return this;
         }
 
         Step leads() {
-            notices.add(new Notice.RoleChanged(RaftRole.LEADER, actor.term, Optional.of(id)));
+            notices.add(new Notice.RoleChanged(RaftRole.LEADER, server.term, Optional.of(id)));
             return role(RaftRole.LEADER);
         }
 
         Step appends(EntryRun... runs) {
             entries.addAll(Arrays.asList(runs));
-            entries.forEach(actor::append);
-            actor.durableIndex = Math.min(actor.durableIndex, runs[0].firstIndex() - 1);
+            entries.forEach(server::append);
+            server.durableIndex = Math.min(server.durableIndex, runs[0].firstIndex() - 1);
             return this;
         }
 
         Step endsAt(long lastIndex) {
-            actor.lastIndex = lastIndex;
+            server.lastIndex = lastIndex;
             return this;
         }
 
         Step commits(long index) {
-            actor.commitIndex = index;
+            server.commitIndex = index;
             return this;
         }
 
         Step believesDurable(long index) {
-            actor.durableIndex = index;
+            server.durableIndex = index;
             return this;
         }
 
         /** Installs a snapshot before any entries are appended. */
         Step installs(SnapshotInfo snapshot) {
             snapshots = new SnapshotWork(Optional.empty(), Optional.of(snapshot), 0);
-            actor.memberships.clear();
-            actor.memberships.put(snapshot.membershipIndex(), snapshot.membership());
-            actor.lastIndex = snapshot.index();
-            actor.durableIndex = snapshot.index();
-            actor.baseIndex = snapshot.index();
+            server.memberships.clear();
+            server.memberships.put(snapshot.membershipIndex(), snapshot.membership());
+            server.lastIndex = snapshot.index();
+            server.durableIndex = snapshot.index();
+            server.baseIndex = snapshot.index();
             return commits(snapshot.index());
         }
 
-        Step drops(long index) {
+        Step compactsTo(long index) {
             snapshots = new SnapshotWork(Optional.empty(), Optional.empty(), index);
-            return begins(index);
+            return logBeginsAfter(index);
         }
 
-        Step begins(long base) {
-            actor.baseIndex = base;
+        Step logBeginsAfter(long base) {
+            server.baseIndex = base;
             return this;
         }
 
@@ -261,12 +261,12 @@ final class Stage {
             return this;
         }
 
-        Step says(Message message) {
+        Step sends(Message message) {
             messages.add(message);
             return this;
         }
 
-        Step notes(Notice notice) {
+        Step notifies(Notice notice) {
             notices.add(notice);
             return this;
         }
@@ -275,7 +275,7 @@ final class Stage {
         void unsynced() {
             List<AfterSync> none = List.of();
             Ready ready = new Ready(
-                    ++actor.number,
+                    ++server.number,
                     messages,
                     new Ready.Metadata(hardState, false),
                     entries,
@@ -284,82 +284,82 @@ final class Stage {
                     snapshots,
                     List.of(),
                     notices,
-                    new Ready.Status(actor.role, actor.term, Optional.empty(), actor.commitIndex, actor.lastIndex));
-            Map.Entry<Long, Membership> latest = actor.memberships.lastEntry();
+                    new Ready.Status(server.role, server.term, Optional.empty(), server.commitIndex, server.lastIndex));
+            Map.Entry<Long, Membership> latest = server.memberships.lastEntry();
             oracle.onReady(
                     id,
-                    new CoreFacts(
-                            claimed.orElse(latest.getValue()), latest.getKey(), actor.baseIndex, actor.durableIndex),
+                    new CoreState(
+                            claimed.orElse(latest.getValue()), latest.getKey(), server.baseIndex, server.durableIndex),
                     ready);
         }
 
         /** Shows the Ready to the oracle and syncs it. */
         void synced() {
             unsynced();
-            oracle.onDurable(id, actor.number);
-            actor.durableIndex = actor.lastIndex;
+            oracle.onDurable(id, server.number);
+            server.durableIndex = server.lastIndex;
         }
     }
 
     /** Starts a server with only this on its disk. */
-    void starts(NodeId id, HardState state, EntryRun... found) {
-        starts(id, 0, state, Optional.empty(), 0, found);
+    void starts(NodeId id, HardState state, EntryRun... log) {
+        starts(id, 0, state, Optional.empty(), 0, log);
     }
 
     /** Starts a server with this store, which holds these entries after a snapshot. */
     private void starts(
-            NodeId id, long storeId, HardState state, Optional<SnapshotInfo> snapshot, long base, EntryRun... found) {
-        LogPosition beginning =
+            NodeId id, long storeId, HardState state, Optional<SnapshotInfo> snapshot, long base, EntryRun... log) {
+        LogPosition basePosition =
                 base == 0 ? LogPosition.ZERO : snapshot.orElseThrow().last();
-        LogPosition last = found.length == 0 ? beginning : found[found.length - 1].lastPosition();
+        LogPosition last = log.length == 0 ? basePosition : log[log.length - 1].lastPosition();
         StoredState stored = new StoredState(
                 new NodeIdentity("stage", id, storeId),
                 initialMembership,
                 state,
-                beginning,
+                basePosition,
                 last,
                 List.of(),
                 List.of(),
                 snapshot);
-        oracle.onStart(id, stored, List.of(found));
-        Actor actor = snapshot.map(info -> new Actor(info.membershipIndex(), info.membership()))
-                .orElseGet(() -> new Actor(0, initialMembership));
-        actor.number = actors.containsKey(id) ? actor(id).number : 0;
-        actor.term = state.currentTerm();
-        actor.baseIndex = base;
-        actor.commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
-        actor.lastIndex = last.index();
-        List.of(found).forEach(actor::append);
-        actor.durableIndex = actor.lastIndex;
-        actors.put(id, actor);
+        oracle.onStart(id, stored, List.of(log));
+        Server server = snapshot.map(info -> new Server(info.membershipIndex(), info.membership()))
+                .orElseGet(() -> new Server(0, initialMembership));
+        server.number = servers.containsKey(id) ? server(id).number : 0;
+        server.term = state.currentTerm();
+        server.baseIndex = base;
+        server.commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
+        server.lastIndex = last.index();
+        List.of(log).forEach(server::append);
+        server.durableIndex = server.lastIndex;
+        servers.put(id, server);
     }
 
     /** Restarts a server with this stored state. */
-    void restarts(NodeId id, HardState state, EntryRun... found) {
+    void restarts(NodeId id, HardState state, EntryRun... log) {
         oracle.onCrash(id);
-        starts(id, state, found);
+        starts(id, state, log);
     }
 
     /** Restarts a server with a snapshot and these entries after it. */
-    void restartsAfter(NodeId id, SnapshotInfo snapshot, HardState state, EntryRun... found) {
+    void restartsAfterSnapshot(NodeId id, SnapshotInfo snapshot, HardState state, EntryRun... log) {
         oracle.onCrash(id);
-        starts(id, 0, state, Optional.of(snapshot), snapshot.index(), found);
+        starts(id, 0, state, Optional.of(snapshot), snapshot.index(), log);
     }
 
     /** Restarts a server with its whole log and a snapshot that covers a prefix. */
-    void restartsWith(NodeId id, SnapshotInfo snapshot, HardState state, EntryRun... found) {
+    void restartsWithUncompactedLog(NodeId id, SnapshotInfo snapshot, HardState state, EntryRun... log) {
         oracle.onCrash(id);
-        starts(id, 0, state, Optional.of(snapshot), 0, found);
+        starts(id, 0, state, Optional.of(snapshot), 0, log);
     }
 
     /** Restarts a server with a new store, which is empty unless entries are given. */
-    void wiped(NodeId id, long storeId, EntryRun... found) {
+    void restartsWiped(NodeId id, long storeId, EntryRun... log) {
         oracle.onCrash(id);
-        starts(id, storeId, HardState.INITIAL, Optional.empty(), 0, found);
+        starts(id, storeId, HardState.INITIAL, Optional.empty(), 0, log);
     }
 
     /** Takes a snapshot of everything that a server has applied, and notifies its core. */
-    void snaps(NodeId id, SnapshotInfo snapshot) {
+    void takesSnapshot(NodeId id, SnapshotInfo snapshot) {
         oracle.onCaptured(id);
         oracle.onSnapshotTaken(id, snapshot);
         oracle.onStep(id, new Input.SnapshotTaken(snapshot, 0, 0));
@@ -381,14 +381,14 @@ final class Stage {
     /** The candidate collects these votes, including its own, becomes leader and syncs its no-op. */
     void elect(NodeId leader, long term, NodeId... voters) {
         collectsVotes(leader, term, voters);
-        long next = actor(leader).lastIndex + 1;
+        long next = server(leader).lastIndex + 1;
         step(leader).leads().appends(noOp(next, term)).synced();
     }
 
     /** Writes the entries to the disks of these followers. */
     void replicate(EntryRun run, NodeId... followers) {
         for (NodeId follower : followers) {
-            long term = Math.max(run.term(), actor(follower).term);
+            long term = Math.max(run.term(), server(follower).term);
             step(follower).term(term).appends(run).synced();
         }
     }

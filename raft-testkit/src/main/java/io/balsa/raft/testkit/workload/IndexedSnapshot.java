@@ -10,9 +10,9 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /** Prefixes a state machine's snapshot with the index of its last command, so that a restore can recover it. */
-public final class Framed {
+public final class IndexedSnapshot {
 
-    private Framed() {}
+    private IndexedSnapshot() {}
 
     /** Captures a snapshot that begins with this index. */
     static Optional<SnapshotWriter> snapshot(StateMachine machine, long lastIndex) {
@@ -20,7 +20,7 @@ public final class Framed {
     }
 
     /** Reads the index. The rest of the stream belongs to the state machine. */
-    public static long index(InputStream in) throws IOException {
+    public static long readIndex(InputStream in) throws IOException {
         return new DataInputStream(in).readLong();
     }
 

@@ -6,28 +6,28 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Counts election outcomes and leader changes. */
-final class Elections {
+final class ElectionCounts {
 
     /** Whether a term had a winner, and whether candidates competed for a vote in it. */
     private static final class Term {
-        private boolean led;
+        private boolean hadLeader;
         private boolean contested;
     }
 
     private final Coverage coverage;
-    private final long longestSyncNanos;
+    private final long maxSyncNanos;
     private final Map<Long, Term> terms = new TreeMap<>();
-    private long ledTerm;
+    private long highestLeaderTerm;
     private boolean lostInFlight; // since the last election, a leader has stepped down with proposals in flight
 
-    Elections(Coverage coverage, long longestSyncNanos) {
+    ElectionCounts(Coverage coverage, long maxSyncNanos) {
         this.coverage = coverage;
-        this.longestSyncNanos = longestSyncNanos;
+        this.maxSyncNanos = maxSyncNanos;
     }
 
     /** The highest term that has had a leader. */
-    long ledTerm() {
-        return ledTerm;
+    long highestLeaderTerm() {
+        return highestLeaderTerm;
     }
 
     private Term term(long term) {
@@ -35,25 +35,26 @@ final class Elections {
     }
 
     /** A voter has refused, because it has given its vote of this term to another. */
-    void contested(long term) {
+    void onContested(long term) {
         term(term).contested = true;
     }
 
     void onRoleChanged(WatchedServer server, Notice.RoleChanged change, Iterable<WatchedServer> all) {
         boolean won = change.role() == RaftRole.LEADER && server.role != RaftRole.LEADER;
-        if (server.candidacy > 0 && (change.role() != RaftRole.CANDIDATE || change.term() != server.candidacy)) {
+        if (server.candidacyTerm > 0
+                && (change.role() != RaftRole.CANDIDATE || change.term() != server.candidacyTerm)) {
             if (!won) {
                 coverage.count(Counter.ELECTIONS_LOST);
             }
-            server.candidacy = 0;
+            server.candidacyTerm = 0;
         }
         if (change.role() == RaftRole.CANDIDATE) {
-            server.candidacy = change.term();
+            server.candidacyTerm = change.term();
         }
         if (server.role == RaftRole.LEADER && change.role() != RaftRole.LEADER) {
             // A leader also steps down in its own term if it loses its vote or its disk is too
             // slow.
-            if (change.term() == server.term && server.isVoter() && !server.waitsForDisk(longestSyncNanos)) {
+            if (change.term() == server.term && server.isVoter() && !server.waitsForDisk(maxSyncNanos)) {
                 coverage.count(Counter.CHECK_QUORUM_STEP_DOWNS);
             }
             onLeadershipEnded(server);
@@ -68,28 +69,29 @@ final class Elections {
     /** A leader has stepped down or crashed. */
     void onLeadershipEnded(WatchedServer leader) {
         lostInFlight |= leader.hasProposalsInFlight();
-        leader.proposed = 0;
+        leader.lastProposedIndex = 0;
     }
 
     private void onWon(long term, Iterable<WatchedServer> all) {
         coverage.count(Counter.ELECTIONS_WON);
-        term(term).led = true;
+        term(term).hadLeader = true;
         boolean inFlight = lostInFlight;
         for (WatchedServer other : all) {
             // The previous leader may not have learned of the election yet.
-            inFlight |= other.role == RaftRole.LEADER && other.term == ledTerm && other.hasProposalsInFlight();
+            inFlight |=
+                    other.role == RaftRole.LEADER && other.term == highestLeaderTerm && other.hasProposalsInFlight();
         }
         if (inFlight) {
             coverage.count(Counter.LEADER_CHANGES_IN_FLIGHT);
         }
         lostInFlight = false;
-        ledTerm = Math.max(ledTerm, term);
+        highestLeaderTerm = Math.max(highestLeaderTerm, term);
     }
 
     /** Ends the run: terms without a winner will not get one. */
     void finish() {
         for (Term term : terms.values()) {
-            if (term.contested && !term.led) {
+            if (term.contested && !term.hadLeader) {
                 coverage.count(Counter.SPLIT_VOTES);
             }
         }

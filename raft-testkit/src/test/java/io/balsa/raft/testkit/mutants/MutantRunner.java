@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Locates the mutants and runs several searches in parallel. */
-final class MutantFarm {
+final class MutantRunner {
 
     /** The project's root; tests run in the folder of their module. */
     static final Path ROOT = Path.of("..");
@@ -40,10 +40,10 @@ final class MutantFarm {
     /** The bound of a search: a mutant that passes this many seeds has survived. */
     private static final int SEEDS = Integer.getInteger("mutants.seeds", 3000);
 
-    private MutantFarm() {}
+    private MutantRunner() {}
 
     /** An empty class folder, which gives the unmodified project. */
-    static Path noClasses() throws IOException {
+    static Path emptyClassFolder() throws IOException {
         return Files.createDirectories(TARGET.resolve("none"));
     }
 
@@ -54,12 +54,12 @@ final class MutantFarm {
      * @return the names of the survivors
      * @throws IllegalStateException if a mutant cannot be built, or a seed also fails without the mutant
      */
-    static List<String> hunt(
+    static List<String> killAll(
             List<Mutant> mutants, ToLongFunction<Mutant> firstSeed, BiConsumer<Mutant, Search.Kill> onKill)
             throws IOException, InterruptedException {
         MutantBuild build = new MutantBuild(ROOT, TARGET);
         Map<String, Path> classes = mutants.stream().collect(Collectors.toMap(Mutant::name, build::build));
-        Path unchanged = noClasses();
+        Path unchanged = emptyClassFolder();
         Set<Long> checked = ConcurrentHashMap.newKeySet();
         List<Optional<String>> survivors = forEach(mutants, (search, mutant) -> {
             Search.Loading loading =
@@ -91,7 +91,7 @@ final class MutantFarm {
     static <T, R> List<R> forEach(List<T> items, BiFunction<Search, T, R> work) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         List<Search> searches = new ArrayList<>();
-        ThreadLocal<Search> own = ThreadLocal.withInitial(() -> {
+        ThreadLocal<Search> threadSearch = ThreadLocal.withInitial(() -> {
             synchronized (searches) {
                 Path errors = TARGET.resolve("worker-" + searches.size() + ".err");
                 searches.add(new Search(errors));
@@ -100,7 +100,7 @@ final class MutantFarm {
         });
         try {
             List<Callable<R>> tasks = new ArrayList<>();
-            items.forEach(item -> tasks.add(() -> work.apply(own.get(), item)));
+            items.forEach(item -> tasks.add(() -> work.apply(threadSearch.get(), item)));
             List<R> results = new ArrayList<>();
             for (Future<R> done : threads.invokeAll(tasks)) {
                 results.add(done.get());

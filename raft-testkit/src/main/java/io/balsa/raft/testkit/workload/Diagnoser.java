@@ -9,14 +9,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Diagnoses a faulty state machine, and replays the run to find the first affected command. */
-final class Verdicts<M extends StateMachine> {
+final class Diagnoser<M extends StateMachine> {
 
     private final Application<M> application;
-    private final Machines<M> machines;
+    private final MachineFactory<M> machines;
     private final Replay<M> replay;
     private final History history;
 
-    Verdicts(Application<M> application, Machines<M> machines, History history) {
+    Diagnoser(Application<M> application, MachineFactory<M> machines, History history) {
         this.application = application;
         this.history = history;
         this.machines = machines;
@@ -27,62 +27,64 @@ final class Verdicts<M extends StateMachine> {
         return UserFault.at(kind, entry.index(), application.format(entry.data()), what);
     }
 
-    private String place(History.Entry entry) {
+    private String locationOf(History.Entry entry) {
         return "index " + entry.index() + ", command " + application.format(entry.data());
     }
 
     /** A command returned a different result than before. */
     UserFault onDifferentReplies(History.Entry known, String actor, boolean restored, Reply reply) {
-        String how = known.actor() + " " + known.reply() + ", " + actor + " " + reply;
-        Optional<Difference> earlier = replay.first(history.upTo(known.index() - 1));
+        String difference = known.actor() + " " + known.reply() + ", " + actor + " " + reply;
+        Optional<Difference> earlier = replay.firstDifference(history.upTo(known.index() - 1));
         Kind kind = known.restored() || restored ? Kind.SNAPSHOT : Kind.DIVERGENCE;
-        return earlier.map(found -> diverge(found, "; in the run it showed at " + place(known) + ": " + how))
-                .orElseGet(() -> at(kind, known, "state machines diverge at " + place(known) + ": " + how))
-                .because(reply.cause());
+        return earlier.map(found ->
+                        divergence(found, "; in the run it showed at " + locationOf(known) + ": " + difference))
+                .orElseGet(() -> at(kind, known, "state machines diverge at " + locationOf(known) + ": " + difference))
+                .withCause(reply.cause());
     }
 
     /** Two new state machines disagree, or a restored one disagrees with new ones. */
-    private UserFault diverge(Difference found, String andThen) {
+    private UserFault divergence(Difference found, String suffix) {
         History.Entry entry = found.entry().orElseThrow();
-        Kind ofAnswers = entry.restored() ? Kind.SNAPSHOT : Kind.DIVERGENCE;
+        Kind resultKind = entry.restored() ? Kind.SNAPSHOT : Kind.DIVERGENCE;
         return at(
-                found.isOfStates() ? Kind.STATE : ofAnswers,
+                found.isInStates() ? Kind.STATE : resultKind,
                 entry,
-                "state machines diverge at " + place(entry) + ": " + found.how() + andThen);
+                "state machines diverge at " + locationOf(entry) + ": " + found.description() + suffix);
     }
 
     /** The first state machine to apply a command returned no result. */
     UserFault onNoResult(History.Entry entry) {
         List<History.Entry> entries = new ArrayList<>(history.upTo(entry.index()));
         entries.add(entry);
-        return replay.first(entries)
-                .map(found -> diverge(found, ""))
+        return replay.firstDifference(entries)
+                .map(found -> divergence(found, ""))
                 .orElseGet(() -> at(
                         Kind.EXCEPTION,
                         entry,
-                        "the state machine " + entry.reply() + " at " + place(entry) + ", on " + entry.actor()
+                        "the state machine " + entry.reply() + " at " + locationOf(entry) + ", on " + entry.actor()
                                 + " and on new ones to which the same commands were applied. Every server would stop"
                                 + " there, again after each restart: a command that cannot be carried out must get a"
                                 + " result that says so"))
-                .because(entry.reply().cause());
+                .withCause(entry.reply().cause());
     }
 
     /** State machines that applied the same commands up to this index hold different states. */
-    UserFault onDifferentStates(long index, boolean restored, String how) {
-        Optional<Difference> ofNew = replay.ofNew();
-        if (ofNew.isPresent()) {
+    UserFault onDifferentStates(long index, boolean restored, String difference) {
+        Optional<Difference> initial = replay.initialDifference();
+        if (initial.isPresent()) {
             return UserFault.of(
                     Kind.STATE,
                     "the states of two state machines to which nothing was applied are not equal: "
-                            + ofNew.get().how()
+                            + initial.get().description()
                             + ". What .state(...) returns needs equals, and nothing in it that differs from object to"
                             + " object");
         }
-        return replay.first(history.upTo(index))
-                .map(found -> diverge(found, "; in the run it showed after index " + index + ": " + how))
+        return replay.firstDifference(history.upTo(index))
+                .map(found -> divergence(found, "; in the run it showed after index " + index + ": " + difference))
                 .orElseGet(() -> UserFault.of(
                         restored ? Kind.SNAPSHOT : Kind.STATE,
-                        "the results of all commands up to index " + index + " are equal and the states are not: " + how
+                        "the results of all commands up to index " + index + " are equal and the states are not: "
+                                + difference
                                 + ". New state machines to which the same commands were applied do not differ, so "
                                 + (restored
                                         ? "a snapshot does not hold all of the state"
@@ -90,17 +92,19 @@ final class Verdicts<M extends StateMachine> {
     }
 
     /** A query returned a wrong result. */
-    UserFault onDifferentRead(long index, String how) {
-        return history.at(index).map(entry -> at(Kind.READ, entry, how)).orElseGet(() -> UserFault.of(Kind.READ, how));
+    UserFault onDifferentRead(long index, String difference) {
+        return history.at(index)
+                .map(entry -> at(Kind.READ, entry, difference))
+                .orElseGet(() -> UserFault.of(Kind.READ, difference));
     }
 
     /** A returned result array was modified. */
     UserFault onChangedResult(CheckedMachine<M> machine) {
-        String how = "the state machine of " + machine
+        String difference = "the state machine of " + machine
                 + " has changed an array that it had returned as a result; the proposer would get the changed one";
         return history.at(machine.lastIndex())
-                .map(entry -> at(Kind.EXCEPTION, entry, how))
-                .orElseGet(() -> UserFault.of(Kind.EXCEPTION, how));
+                .map(entry -> at(Kind.EXCEPTION, entry, difference))
+                .orElseGet(() -> UserFault.of(Kind.EXCEPTION, difference));
     }
 
     /** A state could not be captured, written or restored. */
@@ -109,7 +113,7 @@ final class Verdicts<M extends StateMachine> {
                         Kind.SNAPSHOT,
                         "the state machine of " + machine + " threw " + failure + " in " + when + ", after index "
                                 + machine.lastIndex())
-                .because(failure);
+                .withCause(failure);
     }
 
     /** Checks that a restored state machine equals one that applied every command, if states are compared. */
@@ -118,16 +122,16 @@ final class Verdicts<M extends StateMachine> {
         if (state.isEmpty()) {
             return;
         }
-        M fresh = machines.make();
+        M fresh = machines.create();
         history.upTo(machine.lastIndex()).forEach(entry -> Reply.of(fresh, entry.command()));
         Object expected = machines.stateOf(fresh).orElseThrow();
         if (!Objects.deepEquals(expected, state.get())) {
             throw onDifferentStates(
                     machine.lastIndex(),
                     true,
-                    machine + " holds " + Machines.format(state.get())
+                    machine + " holds " + MachineFactory.format(state.get())
                             + ", and a new state machine to which the same commands were applied "
-                            + Machines.format(expected));
+                            + MachineFactory.format(expected));
         }
     }
 }

@@ -6,11 +6,11 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 
 /** Records the marks of inputs, notices and roles. A new kind does not compile until it has a mark. */
-final class Kinds implements Input.Handler, Notice.Handler {
+final class EventMarks implements Input.Handler, Notice.Handler {
 
     private final Coverage coverage;
 
-    Kinds(Coverage coverage) {
+    EventMarks(Coverage coverage) {
         this.coverage = coverage;
     }
 

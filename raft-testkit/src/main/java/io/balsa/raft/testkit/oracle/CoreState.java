@@ -11,9 +11,9 @@ import io.balsa.raft.core.RaftCore;
  * @param baseIndex the index after which the log begins
  * @param durableIndex the last index that the core considers durable
  */
-record CoreFacts(Membership membership, long membershipIndex, long baseIndex, long durableIndex) {
+record CoreState(Membership membership, long membershipIndex, long baseIndex, long durableIndex) {
 
-    static CoreFacts of(RaftCore core) {
-        return new CoreFacts(core.membership(), core.membershipIndex(), core.baseIndex(), core.durableIndex());
+    static CoreState of(RaftCore core) {
+        return new CoreState(core.membership(), core.membershipIndex(), core.baseIndex(), core.durableIndex());
     }
 }

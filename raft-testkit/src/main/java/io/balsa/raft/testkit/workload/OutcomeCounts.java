@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.workload;
 
 /** Counts the outcomes of client operations by kind. */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
-public final class Answers {
+public final class OutcomeCounts {
 
     /** The kinds of outcomes. */
     public enum Kind {
@@ -32,7 +32,7 @@ public final class Answers {
 
     private final long[] counts = new long[Kind.values().length];
 
-    public Answers() {}
+    public OutcomeCounts() {}
 
     /** Counts one outcome. */
     public void count(Kind kind) {

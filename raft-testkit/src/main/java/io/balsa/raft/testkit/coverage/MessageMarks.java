@@ -27,13 +27,13 @@ import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
 
 /** Records the marks of messages in one direction. A new kind does not compile until it has marks. */
-final class MessageKinds implements Message.Handler {
+final class MessageMarks implements Message.Handler {
 
     private final Coverage coverage;
     private final boolean sent;
-    private final Beside beside = new Beside();
+    private final NodeMessageMarks nodeMessages = new NodeMessageMarks();
 
-    MessageKinds(Coverage coverage, boolean sent) {
+    MessageMarks(Coverage coverage, boolean sent) {
         this.coverage = coverage;
         this.sent = sent;
     }
@@ -124,11 +124,11 @@ final class MessageKinds implements Message.Handler {
 
     @Override
     public void onNodeMessage(NodeMessage message) {
-        message.dispatch(beside);
+        message.dispatch(nodeMessages);
     }
 
     /** Handles the messages between nodes that are not part of Raft. */
-    private final class Beside implements NodeMessage.Handler {
+    private final class NodeMessageMarks implements NodeMessage.Handler {
 
         @Override
         public void onForwardedProposal(ForwardedProposal request) {
@@ -136,13 +136,13 @@ final class MessageKinds implements Message.Handler {
         }
 
         @Override
-        public void onForwardedResult(ForwardedResult answer) {
+        public void onForwardedResult(ForwardedResult reply) {
             see(Mark.SENT_FORWARDED_RESULT, Mark.RECEIVED_FORWARDED_RESULT);
             coverage.count(Counter.PROPOSALS_FORWARDED, sent ? 0 : 1);
         }
 
         @Override
-        public void onForwardedFailure(ForwardedFailure answer) {
+        public void onForwardedFailure(ForwardedFailure reply) {
             see(Mark.SENT_FORWARDED_FAILURE, Mark.RECEIVED_FORWARDED_FAILURE);
         }
 
@@ -162,7 +162,7 @@ final class MessageKinds implements Message.Handler {
         }
 
         @Override
-        public void onStateDiverged(StateDiverged verdict) {
+        public void onStateDiverged(StateDiverged message) {
             see(Mark.SENT_STATE_DIVERGED, Mark.RECEIVED_STATE_DIVERGED);
         }
     }

@@ -9,13 +9,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Creates the state machines of a run, checks that each is a new object, and extracts their states. */
-final class Machines<M extends StateMachine> {
+final class MachineFactory<M extends StateMachine> {
 
     private final Application<M> application;
     private final Resources resources;
-    private final List<WeakReference<M>> made = new ArrayList<>();
+    private final List<WeakReference<M>> created = new ArrayList<>();
 
-    Machines(Application<M> application, Resources resources) {
+    MachineFactory(Application<M> application, Resources resources) {
         this.resources = resources;
         this.application = application;
     }
@@ -25,25 +25,25 @@ final class Machines<M extends StateMachine> {
      *
      * @throws UserFault if the supplier fails or returns a used one
      */
-    M make() {
+    M create() {
         M machine;
         try {
             machine = application.machines().get();
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.SUPPLIER, "the supplier of state machines threw " + e)
-                    .because(e);
+                    .withCause(e);
         }
         if (machine == null) {
             throw UserFault.of(Kind.SUPPLIER, "the supplier of state machines returned null");
         }
-        made.removeIf(reference -> reference.get() == null);
-        if (made.stream().anyMatch(reference -> isSame(reference, machine))) {
+        created.removeIf(reference -> reference.get() == null);
+        if (created.stream().anyMatch(reference -> isSame(reference, machine))) {
             throw UserFault.of(
                     Kind.SUPPLIER,
                     "the supplier returned the same state machine twice: every start of a server needs a new,"
                             + " empty one, because the log is replayed into it");
         }
-        made.add(new WeakReference<>(machine));
+        created.add(new WeakReference<>(machine));
         if (machine instanceof AutoCloseable closeable) {
             resources.add(closeable);
         }
@@ -51,7 +51,7 @@ final class Machines<M extends StateMachine> {
             Transactions.open(machine);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
             throw UserFault.of(Kind.SUPPLIER, "opening a state machine threw " + e)
-                    .because(e);
+                    .withCause(e);
         }
         return machine;
     }
@@ -67,14 +67,14 @@ final class Machines<M extends StateMachine> {
             try {
                 return Objects.requireNonNull(state.apply(machine), "the state is null");
             } catch (RuntimeException | AssertionError e) {
-                throw UserFault.of(Kind.OPTION, ".state(...) threw " + e).because(e);
+                throw UserFault.of(Kind.OPTION, ".state(...) threw " + e).withCause(e);
             }
         });
     }
 
     /** Formats a state or a query result. */
     static String format(Object value) {
-        String words = value instanceof byte[] bytes ? ByteFormat.of(bytes) : String.valueOf(value);
-        return words.length() <= 200 ? words : words.substring(0, 200) + "…";
+        String text = value instanceof byte[] bytes ? ByteFormat.of(bytes) : String.valueOf(value);
+        return text.length() <= 200 ? text : text.substring(0, 200) + "…";
     }
 }

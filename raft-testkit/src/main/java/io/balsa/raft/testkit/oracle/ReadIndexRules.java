@@ -11,12 +11,12 @@ import io.balsa.raft.message.ReadReply;
  * Checks the index at which reads are served. It must not be below the highest commit index at the time of the request
  * (R2; R3 for lease reads), and the leader must already know its commit index.
  */
-final class ReadAnswers {
+final class ReadIndexRules {
 
     private final CommittedLog committedLog;
     private boolean clocksAreWithinBounds = true;
 
-    ReadAnswers(CommittedLog committedLog) {
+    ReadIndexRules(CommittedLog committedLog) {
         this.committedLog = committedLog;
     }
 
@@ -25,7 +25,7 @@ final class ReadAnswers {
         clocksAreWithinBounds = false;
     }
 
-    void onAsked(ServerView view, Input.ReadRequested read) {
+    void onRequested(ServerView view, Input.ReadRequested read) {
         view.commitIndexAtRequest.put(read.read(), committedLog.size());
     }
 
@@ -37,7 +37,7 @@ final class ReadAnswers {
                     requireOwnCommit(view, ready.term());
                 }
             } else if (notice instanceof Notice.LeaseReady read) {
-                onLeased(view, ready, read);
+                onLeaseReady(view, ready, read);
             } else if (notice instanceof Notice.ReadFailed read) {
                 view.commitIndexAtRequest.remove(read.read());
             }
@@ -52,7 +52,7 @@ final class ReadAnswers {
         }
     }
 
-    private void onLeased(ServerView view, Ready ready, Notice.LeaseReady read) {
+    private void onLeaseReady(ServerView view, Ready ready, Notice.LeaseReady read) {
         if (clocksAreWithinBounds) {
             requireCurrent("R3", view, read.read(), read.index());
         } else {
@@ -68,13 +68,13 @@ final class ReadAnswers {
         }
     }
 
-    private static void requireCurrent(String invariant, ServerView view, long number, long index) {
-        Long asked = view.commitIndexAtRequest.remove(number);
-        if (asked == null || index < asked) {
+    private static void requireCurrent(String invariant, ServerView view, long readId, long index) {
+        Long committedAtRequest = view.commitIndexAtRequest.remove(readId);
+        if (committedAtRequest == null || index < committedAtRequest) {
             throw new Violation(
                     invariant,
-                    view.id + " may serve read " + number + " at " + index + "; when it was asked, " + asked
-                            + " was committed");
+                    view.id + " may serve read " + readId + " at " + index + "; when it was asked, "
+                            + committedAtRequest + " was committed");
         }
     }
 
@@ -101,8 +101,8 @@ final class ReadAnswers {
      * stepped down may still serve reads that were requested before.
      */
     private void requireNoLaterLeader(ServerView view) {
-        boolean isHeld = view.leads(view.leaseTerm) && !view.transfers.hasHandedOver(view.leaseTerm);
-        if (clocksAreWithinBounds && isHeld && committedLog.lastCommitTerm() > view.leaseTerm) {
+        boolean holdsLease = view.leads(view.leaseTerm) && !view.transfers.hasSentTimeoutNow(view.leaseTerm);
+        if (clocksAreWithinBounds && holdsLease && committedLog.lastCommitTerm() > view.leaseTerm) {
             throw new Violation(
                     "R3",
                     view.id + " reads by its lease of term " + view.leaseTerm
