@@ -48,15 +48,15 @@ public record Membership(
         voters = sortedById(voters);
         outgoingVoters = sortedById(outgoingVoters);
         learners = sortedById(learners);
-        SortedSet<NodeId> named = new TreeSet<>(voters);
-        named.addAll(outgoingVoters);
-        named.addAll(learners);
+        SortedSet<NodeId> withRole = new TreeSet<>(voters);
+        withRole.addAll(outgoingVoters);
+        withRole.addAll(learners);
         if (voters.isEmpty()) {
             throw new IllegalArgumentException("a membership needs at least one voter");
         }
-        if (!named.equals(members.keySet())) {
+        if (!withRole.equals(members.keySet())) {
             throw new IllegalArgumentException(
-                    "roles are assigned to " + named + " but members are " + members.keySet());
+                    "roles are assigned to " + withRole + " but members are " + members.keySet());
         }
         if (!Collections.disjoint(voters, learners)) {
             throw new IllegalArgumentException(

@@ -8,18 +8,18 @@ import java.util.TreeMap;
 /** The replies received in one election. Each voter counts once, however often it replies. */
 final class Ballot {
 
-    private final Map<NodeId, Boolean> answers = new TreeMap<>();
+    private final Map<NodeId, Boolean> votes = new TreeMap<>();
 
     /** A grant is final and overrides a refusal: a voter may refuse a request and then grant its duplicate. */
     void count(NodeId voter, boolean granted) {
-        answers.merge(voter, granted, Boolean::logicalOr);
+        votes.merge(voter, granted, Boolean::logicalOr);
     }
 
     boolean isWon(Membership membership) {
-        return Quorum.reached(membership, voter -> answers.getOrDefault(voter, false));
+        return Quorum.reached(membership, voter -> votes.getOrDefault(voter, false));
     }
 
     boolean isLost(Membership membership) {
-        return Quorum.impossible(membership, voter -> !answers.getOrDefault(voter, true));
+        return Quorum.impossible(membership, voter -> !votes.getOrDefault(voter, true));
     }
 }

@@ -19,7 +19,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     }
 
     /** Sends this role's vote request to another voter. */
-    abstract void ask(NodeId voter);
+    abstract void requestVote(NodeId voter);
 
     /** Called when a quorum has granted the request. */
     abstract void onWon();
@@ -33,7 +33,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     }
 
     @Override
-    boolean hearsLeader() {
+    boolean hasLiveLeader() {
         return false;
     }
 
@@ -46,7 +46,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     void begin() {
         for (NodeId member : log.membership().members().keySet()) {
             if (log.membership().isVoter(member) && !member.equals(core.self())) {
-                ask(member);
+                requestVote(member);
             }
         }
     }

@@ -17,12 +17,13 @@ final class Candidacy {
     private static final int MAX_PRE_VOTES = 16; // per election timeout, while expedited
     private static final int MAX_DOUBLINGS = 4; // of the pause, which then is an election timeout
 
-    private static final int FULL_DISK_WAIT = 2; // election timeouts in which a node with free space can win first
-    private static final int FULL_DISK_BACKOFF = 16; // election timeouts in which the other nodes can try
+    private static final int FULL_DISK_WAIT_TIMEOUTS =
+            2; // election timeouts in which a node with free space can win first
+    private static final int FULL_DISK_BACKOFF_TIMEOUTS = 16; // election timeouts in which the other nodes can try
 
     private final RaftCore core;
     private final RaftLog log;
-    private long heardLeaderNanos; // of any term; a start counts, as it may follow a heartbeat
+    private long leaderContactNanos; // of any term; a start counts, as it may follow a heartbeat
     private long backoffUntilNanos; // applies only while the disk is full
     private boolean removed;
     private boolean hasTurn; // the host allows this server to start elections
@@ -31,36 +32,36 @@ final class Candidacy {
     private int defeats; // elections lost since it last heard from a leader
     private boolean expedited;
     private long regularDeadlineNanos;
-    private Optional<NodeId> goneLeader = Optional.empty(); // reported dead, and not heard from since
+    private Optional<NodeId> deadLeader = Optional.empty(); // reported dead, and not heard from since
 
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
         backoffUntilNanos = core.nowNanos();
-        heardLeaderNanos = core.nowNanos();
+        leaderContactNanos = core.nowNanos();
     }
 
     /** Called on each message from the leader of the current term. */
-    void heardLeader() {
-        heardLeaderNanos = core.nowNanos();
+    void onLeaderContact() {
+        leaderContactNanos = core.nowNanos();
         removed = false;
         hasCampaigned = false;
         defeats = 0;
         expedited = false;
         awaitsTurn = false;
-        goneLeader = Optional.empty();
+        deadLeader = Optional.empty();
     }
 
     /** Records that the transport has reported the leader's process as dead. */
-    void leaderIsGone(NodeId leader) {
-        goneLeader = Optional.of(leader);
+    void onLeaderDead(NodeId leader) {
+        deadLeader = Optional.of(leader);
     }
 
     /** Returns and clears the dead leader. Only the next election discounts it, because it may restart. */
-    Optional<NodeId> takeGoneLeader() {
-        Optional<NodeId> gone = goneLeader;
-        goneLeader = Optional.empty();
-        return gone;
+    Optional<NodeId> takeDeadLeader() {
+        Optional<NodeId> dead = deadLeader;
+        deadLeader = Optional.empty();
+        return dead;
     }
 
     /** Records a campaign. Voters with a higher priority have now had their head start. */
@@ -74,10 +75,10 @@ final class Candidacy {
      * never commit.
      */
     boolean isRemovedBy(long membershipIndex) {
-        boolean votesByLatest = log.membership().isVoter(core.self());
-        long votesSince =
-                votesByLatest ? log.membershipIndex() : committedMembership().index();
-        return membershipIndex > 0 && membershipIndex >= votesSince;
+        boolean isVoterNow = log.membership().isVoter(core.self());
+        long minIndex =
+                isVoterNow ? log.membershipIndex() : committedMembership().index();
+        return membershipIndex > 0 && membershipIndex >= minIndex;
     }
 
     /**
@@ -86,15 +87,17 @@ final class Candidacy {
      * the peer's lies between it and the one before, it belongs to a log that was overwritten.
      */
     boolean isObsoleteBy(long membershipIndex) {
-        long known = committedMembership().index();
-        return membershipIndex > known
-                || (membershipIndex == known && known > 0 && !log.membership().contains(core.self()));
+        long committedIndex = committedMembership().index();
+        return membershipIndex > committedIndex
+                || (membershipIndex == committedIndex
+                        && committedIndex > 0
+                        && !log.membership().contains(core.self()));
     }
 
     /**
      * Steps down because a peer has reported this server's removal. It campaigns no more until a leader contacts it.
      */
-    void removed() {
+    void onRemoved() {
         removed = true;
         core.becomeFollower(null);
     }
@@ -106,7 +109,7 @@ final class Candidacy {
     }
 
     /** How long this server withholds its vote after hearing from a leader; 0 if leases are off. */
-    long leaseBoundNanos() {
+    long leasePromiseNanos() {
         return core.settings().options().leaseNanos() > 0 ? core.settings().electionTimeoutNanos() : 0;
     }
 
@@ -115,7 +118,7 @@ final class Candidacy {
      * now is no exemption: the leader that appended that membership may still be serving reads.
      */
     boolean isBoundByLease() {
-        return core.nowNanos() - heardLeaderNanos < leaseBoundNanos() && !log.neverHadAnotherVoter(core.self());
+        return core.nowNanos() - leaderContactNanos < leasePromiseNanos() && !log.neverHadAnotherVoter(core.self());
     }
 
     /**
@@ -127,15 +130,15 @@ final class Candidacy {
 
     /** A node with a full disk campaigns last (ADR 84). */
     private boolean mayLeadWhileFull() {
-        long waitNanos = FULL_DISK_WAIT * core.settings().electionTimeoutNanos();
+        long waitNanos = FULL_DISK_WAIT_TIMEOUTS * core.settings().electionTimeoutNanos();
         return isOnlyVoter()
-                || (core.nowNanos() - heardLeaderNanos >= waitNanos && core.nowNanos() - backoffUntilNanos >= 0);
+                || (core.nowNanos() - leaderContactNanos >= waitNanos && core.nowNanos() - backoffUntilNanos >= 0);
     }
 
     /** This node led with a full disk and could not commit, so another one should try. */
     void backOff() {
         backoffUntilNanos =
-                core.nowNanos() + FULL_DISK_BACKOFF * core.settings().electionTimeoutNanos();
+                core.nowNanos() + FULL_DISK_BACKOFF_TIMEOUTS * core.settings().electionTimeoutNanos();
     }
 
     /**
@@ -168,8 +171,8 @@ final class Candidacy {
 
     /** Whether the membership records another store for this server, which has then lost its earlier votes (ADR 25). */
     private boolean hasLostStore() {
-        long known = log.membership().storeOf(core.self());
-        return known != 0 && core.storeId() != 0 && known != core.storeId();
+        long recordedStore = log.membership().storeOf(core.self());
+        return recordedStore != 0 && core.storeId() != 0 && recordedStore != core.storeId();
     }
 
     /**
@@ -208,7 +211,7 @@ final class Candidacy {
     }
 
     /** Resets the count of defeats, which otherwise only a message from another leader does. */
-    void won() {
+    void onElected() {
         defeats = 0;
     }
 
@@ -229,8 +232,8 @@ final class Candidacy {
     }
 
     /** A turn begins like a start, with a short random pause: several hosts may grant theirs at the same moment. */
-    void allow(boolean now) {
-        hasTurn = now;
+    void setTurn(boolean granted) {
+        hasTurn = granted;
         if (hasTurn && awaitsTurn) {
             awaitsTurn = false;
             core.currentRole().onStarted();
@@ -259,22 +262,22 @@ final class Candidacy {
      */
     long drawDeadline() {
         long timeout = core.settings().electionTimeoutNanos();
-        int waits = hasCampaigned ? 0 : log.membership().prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
+        int delays = hasCampaigned ? 0 : log.membership().prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
         if (isExpedited()) {
             // A crowded host replies late, so a repeated request waits longer, as does a lower priority.
-            int pauses = hasCampaigned ? 1 : waits;
+            int pauses = hasCampaigned ? 1 : delays;
             int doublings = core.isCrowded() && pauses > 0 ? Math.max(defeats, CROWDED_DOUBLINGS) : defeats;
             return drawPause((timeout / MAX_PRE_VOTES) << doublings, pauses);
         }
-        return core.nowNanos() + timeout * (1 + waits) + core.random().nextLong(timeout);
+        return core.nowNanos() + timeout * (1 + delays) + core.random().nextLong(timeout);
     }
 
     /**
      * Draws a short random pause, so that expedited pre-votes rarely collide. It starts after any lease promise ends.
      */
-    private long drawPause(long pauseNanos, int waits) {
-        long fromNanos = isBoundByLease() ? heardLeaderNanos + leaseBoundNanos() : core.nowNanos();
-        long deadlineNanos = fromNanos + pauseNanos * waits + core.random().nextLong(pauseNanos);
+    private long drawPause(long pauseNanos, int delays) {
+        long fromNanos = isBoundByLease() ? leaderContactNanos + leasePromiseNanos() : core.nowNanos();
+        long deadlineNanos = fromNanos + pauseNanos * delays + core.random().nextLong(pauseNanos);
         return deadlineNanos - regularDeadlineNanos < 0 ? deadlineNanos : regularDeadlineNanos;
     }
 }

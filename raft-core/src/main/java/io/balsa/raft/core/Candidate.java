@@ -10,7 +10,7 @@ final class Candidate extends Campaigner {
 
     private final boolean transfer;
     private final long ownVoteNumber; // the Ready that persists the vote for itself
-    private boolean ownVoteWritten;
+    private boolean ownVoteDurable;
 
     /** Starts an election after a timeout or, with {@code transfer}, at the leader's request. */
     Candidate(RaftCore core, boolean transfer) {
@@ -27,11 +27,11 @@ final class Candidate extends Campaigner {
     @Override
     void begin() {
         super.begin();
-        core.candidacy().takeGoneLeader().ifPresent(this::countAsRefusal);
+        core.candidacy().takeDeadLeader().ifPresent(this::countAsRefusal);
     }
 
     @Override
-    void ask(NodeId voter) {
+    void requestVote(NodeId voter) {
         core.send(new RequestVote(core.currentTerm(), core.self(), voter, log.last(), transfer));
     }
 
@@ -39,7 +39,7 @@ final class Candidate extends Campaigner {
     @Override
     void onPersisted(long number) {
         if (number >= ownVoteNumber) {
-            ownVoteWritten = true;
+            ownVoteDurable = true;
             count(core.self(), true);
         }
     }
@@ -56,7 +56,7 @@ final class Candidate extends Campaigner {
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
         if (core.candidacy().isRemovedBy(reply.removedAt())) {
-            core.candidacy().removed();
+            core.candidacy().onRemoved();
         } else if (!hasLostStore(reply)) {
             count(reply.from(), reply.granted());
         }
@@ -64,13 +64,13 @@ final class Candidate extends Campaigner {
 
     /** A voter that lost its store may already have voted for another candidate in this term (ADR 25). */
     private boolean hasLostStore(RequestVoteReply reply) {
-        long known = log.membership().storeOf(reply.from());
-        return known != 0 && reply.storeId() != 0 && reply.storeId() != known;
+        long recordedStore = log.membership().storeOf(reply.from());
+        return recordedStore != 0 && reply.storeId() != 0 && reply.storeId() != recordedStore;
     }
 
     @Override
     void onWon() {
-        core.candidacy().won();
+        core.candidacy().onElected();
         core.become(new Leader(core));
     }
 
@@ -88,7 +88,7 @@ final class Candidate extends Campaigner {
      */
     @Override
     void onTimePassed() {
-        if (ownVoteWritten || core.nowNanos() - deadlineNanos() < 0) {
+        if (ownVoteDurable || core.nowNanos() - deadlineNanos() < 0) {
             super.onTimePassed();
         } else {
             resetDeadline();

@@ -7,36 +7,36 @@ package io.balsa.raft.core;
  */
 final class CatchUp {
 
-    private final long shortNanos;
-    private long goal; // the leader's last index when the round began
-    private long begunNanos;
-    private boolean lastWasShort;
+    private final long maxRoundNanos;
+    private long targetIndex; // the leader's last index when the round began
+    private long roundStartNanos;
+    private boolean lastRoundWasShort;
 
-    CatchUp(long goal, long nowNanos, long shortNanos) {
-        this.goal = goal;
-        this.begunNanos = nowNanos;
-        this.shortNanos = shortNanos;
+    CatchUp(long targetIndex, long nowNanos, long maxRoundNanos) {
+        this.targetIndex = targetIndex;
+        this.roundStartNanos = nowNanos;
+        this.maxRoundNanos = maxRoundNanos;
     }
 
     /** Records the follower's progress, and starts a new round if it has completed the current one. */
-    void reached(long matchIndex, long lastIndex, long nowNanos) {
-        if (matchIndex >= goal) {
-            lastWasShort = isShort(nowNanos);
-            goal = lastIndex;
-            begunNanos = nowNanos;
+    void onProgress(long matchIndex, long lastIndex, long nowNanos) {
+        if (matchIndex >= targetIndex) {
+            lastRoundWasShort = isShort(nowNanos);
+            targetIndex = lastIndex;
+            roundStartNanos = nowNanos;
         }
     }
 
     /** Discards completed rounds because the follower has lost entries. The current round continues. */
-    void startOver() {
-        lastWasShort = false;
+    void reset() {
+        lastRoundWasShort = false;
     }
 
     boolean isDone(long matchIndex, long lastIndex, long nowNanos) {
-        return matchIndex >= lastIndex || (lastWasShort && isShort(nowNanos));
+        return matchIndex >= lastIndex || (lastRoundWasShort && isShort(nowNanos));
     }
 
     private boolean isShort(long nowNanos) {
-        return nowNanos - begunNanos <= shortNanos;
+        return nowNanos - roundStartNanos <= maxRoundNanos;
     }
 }

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 final class ChangedMembership {
 
     /** Thrown when a change must be refused. */
-    static final class Impossible extends Exception {
+    static final class Refused extends Exception {
 
         private static final long serialVersionUID = 1L;
 
         private final ChangeRefusal reason;
 
-        Impossible(ChangeRefusal reason) {
+        Refused(ChangeRefusal reason) {
             super(reason.name(), null, false, false);
             this.reason = reason;
         }
@@ -47,10 +47,10 @@ final class ChangedMembership {
     }
 
     /** Applies a change to a membership that is not joint. */
-    static Membership of(Membership before, MembershipChange change) throws Impossible {
+    static Membership of(Membership before, MembershipChange change) throws Refused {
         ChangedMembership changed = new ChangedMembership(before);
         for (MembershipChange.Step step : change.steps()) {
-            changed.make(step);
+            changed.apply(step);
         }
         Membership after = changed.result();
         require(!after.equals(before), ChangeRefusal.NOTHING_TO_CHANGE);
@@ -64,24 +64,24 @@ final class ChangedMembership {
      *
      * @param wasMember whether a server is known to have been a member
      */
-    static Membership finishing(Membership before, MembershipChange change, Predicate<NodeId> wasMember)
-            throws Impossible {
+    static Membership ofRepeated(Membership before, MembershipChange change, Predicate<NodeId> wasMember)
+            throws Refused {
         List<NodeId> added = change.steps().stream()
                 .filter(MembershipChange.Add.class::isInstance)
-                .map(PendingChange::subject)
+                .map(PendingChange::serverOf)
                 .toList();
-        boolean wasMade = added.stream().anyMatch(id -> hasVote(before, id));
-        boolean wasBegun = added.stream().allMatch(before::contains);
+        boolean anyAddedHasVote = added.stream().anyMatch(id -> hasVote(before, id));
+        boolean allAddedAreMembers = added.stream().allMatch(before::contains);
         ChangedMembership changed = new ChangedMembership(before);
         for (MembershipChange.Step step : change.steps()) {
-            NodeId id = PendingChange.subject(step);
+            NodeId id = PendingChange.serverOf(step);
             if (!(step instanceof MembershipChange.Remove)) {
-                changed.finish(step, id);
+                changed.applyUnlessDone(step, id);
             } else if (changed.members.containsKey(id)) {
-                require(!wasMade, ChangeRefusal.ALREADY_A_MEMBER);
-                changed.make(step);
+                require(!anyAddedHasVote, ChangeRefusal.ALREADY_A_MEMBER);
+                changed.apply(step);
             } else {
-                require(wasMade || (wasBegun && wasMember.test(id)), ChangeRefusal.NOT_A_MEMBER);
+                require(anyAddedHasVote || (allAddedAreMembers && wasMember.test(id)), ChangeRefusal.NOT_A_MEMBER);
             }
         }
         return changed.result();
@@ -92,20 +92,21 @@ final class ChangedMembership {
         return membership.isVoter(id) || membership.storeOf(id) != 0;
     }
 
-    private void finish(MembershipChange.Step step, NodeId id) throws Impossible {
-        Member known = members.get(id);
-        if (known != null && step instanceof MembershipChange.Add add) {
-            boolean fits = known.address().equals(add.member().address()) && (add.asVoter() || !hasVote(before, id));
-            require(fits, ChangeRefusal.ALREADY_A_MEMBER);
+    private void applyUnlessDone(MembershipChange.Step step, NodeId id) throws Refused {
+        Member existing = members.get(id);
+        if (existing != null && step instanceof MembershipChange.Add add) {
+            boolean matches =
+                    existing.address().equals(add.member().address()) && (add.asVoter() || !hasVote(before, id));
+            require(matches, ChangeRefusal.ALREADY_A_MEMBER);
             int priority = add.member().priority();
-            members.put(id, priority == 0 ? known : known.withPriority(priority));
+            members.put(id, priority == 0 ? existing : existing.withPriority(priority));
             if (add.asVoter() && learners.remove(id)) {
                 voters.add(id);
             }
-        } else if (known != null && step instanceof MembershipChange.Demote && learners.contains(id)) {
-            members.put(id, known.withStore(0));
+        } else if (existing != null && step instanceof MembershipChange.Demote && learners.contains(id)) {
+            members.put(id, existing.withStore(0));
         } else if (!(step instanceof MembershipChange.Promote && voters.contains(id))) {
-            make(step);
+            apply(step);
         }
     }
 
@@ -116,20 +117,20 @@ final class ChangedMembership {
      * @param voting the members that must vote in the result
      */
     static Membership rebased(Membership base, Membership requested, Set<NodeId> voting, Membership inEffect)
-            throws Impossible {
+            throws Refused {
         ChangedMembership changed = new ChangedMembership(inEffect);
         for (NodeId id : base.members().keySet()) {
             if (!requested.contains(id) && inEffect.contains(id)) {
-                changed.make(new MembershipChange.Remove(id));
+                changed.apply(new MembershipChange.Remove(id));
             }
         }
         for (Member member : requested.members().values()) {
             NodeId id = member.id();
             Member old = base.members().get(id);
             if (old == null) {
-                changed.make(new MembershipChange.Add(member, false));
+                changed.apply(new MembershipChange.Add(member, false));
             } else if (!old.equals(member) || base.isVoter(id) != requested.isVoter(id) || voting.contains(id)) {
-                changed.redo(old, member);
+                changed.applyAttributeChanges(old, member);
                 if (voting.contains(id) || base.isVoter(id) != requested.isVoter(id)) {
                     changed.setRole(id, requested);
                 }
@@ -138,26 +139,26 @@ final class ChangedMembership {
         for (Member member : changed.members.values()) {
             if (!member.address()
                     .equals(inEffect.member(member.id()).orElse(member).address())) {
-                changed.requireOwnAddress(member);
+                changed.requireUniqueAddress(member);
             }
         }
         return changed.result();
     }
 
-    private void redo(Member old, Member altered) throws Impossible {
+    private void applyAttributeChanges(Member old, Member altered) throws Refused {
         Member member = requireMember(old.id());
         member = old.address().equals(altered.address()) ? member : member.withAddress(altered.address());
         member = old.priority() == altered.priority() ? member : member.withPriority(altered.priority());
         members.put(old.id(), old.storeId() == altered.storeId() ? member : member.withStore(0));
     }
 
-    private void setRole(NodeId id, Membership as) {
-        (as.isVoter(id) ? learners : voters).remove(id);
-        (as.isVoter(id) ? voters : learners).add(id);
+    private void setRole(NodeId id, Membership source) {
+        (source.isVoter(id) ? learners : voters).remove(id);
+        (source.isVoter(id) ? voters : learners).add(id);
     }
 
     /** Checks the condition of a conditional change. Differences in store ids do not count. */
-    static void requireSameExceptStores(Membership one, Membership other) throws Impossible {
+    static void requireSameExceptStores(Membership one, Membership other) throws Refused {
         boolean same = one.voters().equals(other.voters()) && one.learners().equals(other.learners());
         for (Member member : one.members().values()) {
             same &= member.withStore(other.storeOf(member.id()))
@@ -166,7 +167,7 @@ final class ChangedMembership {
         require(same, ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
     }
 
-    private void make(MembershipChange.Step step) throws Impossible {
+    private void apply(MembershipChange.Step step) throws Refused {
         if (step instanceof MembershipChange.Add add) {
             NodeId id = add.member().id();
             // Removing and adding a server in one change would let it vote at once and discard its store id.
@@ -187,9 +188,9 @@ final class ChangedMembership {
             voters.remove(remove.id());
             learners.remove(remove.id());
         } else if (step instanceof MembershipChange.Alter alter) {
-            Member known = requireMember(alter.member().id());
-            Member altered = alter.member().withStore(known.storeId());
-            if (altered.address().equals(known.address())) {
+            Member existing = requireMember(alter.member().id());
+            Member altered = alter.member().withStore(existing.storeId());
+            if (altered.address().equals(existing.address())) {
                 members.put(altered.id(), altered); // a replacement may share its predecessor's address
             } else {
                 put(altered);
@@ -197,33 +198,33 @@ final class ChangedMembership {
         }
     }
 
-    private void put(Member member) throws Impossible {
-        requireOwnAddress(member);
+    private void put(Member member) throws Refused {
+        requireUniqueAddress(member);
         members.put(member.id(), member);
     }
 
-    private void requireOwnAddress(Member member) throws Impossible {
+    private void requireUniqueAddress(Member member) throws Refused {
         for (Member other : members.values()) {
             boolean same = other.id().equals(member.id());
             require(same || !other.address().equals(member.address()), ChangeRefusal.ADDRESS_IN_USE);
         }
     }
 
-    private Member requireMember(NodeId id) throws Impossible {
+    private Member requireMember(NodeId id) throws Refused {
         Member member = members.get(id);
         if (member == null) {
-            throw new Impossible(ChangeRefusal.NOT_A_MEMBER);
+            throw new Refused(ChangeRefusal.NOT_A_MEMBER);
         }
         return member;
     }
 
-    private static void require(boolean holds, ChangeRefusal otherwise) throws Impossible {
-        if (!holds) {
-            throw new Impossible(otherwise);
+    private static void require(boolean condition, ChangeRefusal reason) throws Refused {
+        if (!condition) {
+            throw new Refused(reason);
         }
     }
 
-    private Membership result() throws Impossible {
+    private Membership result() throws Refused {
         require(!voters.isEmpty(), ChangeRefusal.LAST_VOTER);
         // A store id marks a learner for automatic promotion, so clear it on new learners.
         members.replaceAll(
@@ -235,7 +236,7 @@ final class ChangedMembership {
     }
 
     /** The current membership, with the target's new voters added as learners. */
-    static Membership withNewcomersAsLearners(Membership before, Membership target) {
+    static Membership withNewVotersAsLearners(Membership before, Membership target) {
         ChangedMembership staged = new ChangedMembership(before);
         for (NodeId id : target.voters()) {
             if (!before.contains(id)) {

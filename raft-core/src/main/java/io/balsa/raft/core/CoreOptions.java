@@ -5,7 +5,7 @@ package io.balsa.raft.core;
  *
  * @param leaseNanos how long after sending a heartbeat round that a quorum confirms the leader may read locally: an
  *     election timeout minus the allowed clock drift; 0 disables leases (section 6.4.1)
- * @param longestSyncNanos how long a write may wait for the disk before a leader steps down
+ * @param maxSyncNanos how long a write may wait for the disk before a leader steps down
  * @param silenceNanos how long a peer may be silent before it is reported
  * @param catchUpNanos how long a new voter may take to catch up
  * @param trailingEntries how many entries covered by a snapshot to keep for lagging followers, until
@@ -17,7 +17,7 @@ package io.balsa.raft.core;
  */
 public record CoreOptions(
         long leaseNanos,
-        long longestSyncNanos,
+        long maxSyncNanos,
         long silenceNanos,
         long catchUpNanos,
         long trailingEntries,
@@ -28,7 +28,7 @@ public record CoreOptions(
     /** The options of a standalone server. */
     public CoreOptions(
             long leaseNanos,
-            long longestSyncNanos,
+            long maxSyncNanos,
             long silenceNanos,
             long catchUpNanos,
             long trailingEntries,
@@ -36,7 +36,7 @@ public record CoreOptions(
             long snapshotBytesPerSecond) {
         this(
                 leaseNanos,
-                longestSyncNanos,
+                maxSyncNanos,
                 silenceNanos,
                 catchUpNanos,
                 trailingEntries,

@@ -9,11 +9,11 @@ final class DiskWatch {
     private record Write(long number, long nanos) {}
 
     private final Deque<Write> pending = new ArrayDeque<>();
-    private final long longestNanos;
+    private final long maxSyncNanos;
     private boolean full;
 
-    DiskWatch(long longestNanos) {
-        this.longestNanos = longestNanos;
+    DiskWatch(long maxSyncNanos) {
+        this.maxSyncNanos = maxSyncNanos;
     }
 
     /** Starts timing the Ready's writes, if it has any. */
@@ -45,7 +45,7 @@ final class DiskWatch {
 
     /** Whether the oldest pending write has exceeded the time limit. */
     boolean isSlow(long nowNanos) {
-        return !pending.isEmpty() && nowNanos - pending.peek().nanos >= longestNanos;
+        return !pending.isEmpty() && nowNanos - pending.peek().nanos >= maxSyncNanos;
     }
 
     /** The earlier of {@code deadlineNanos} and the future time at which the disk will count as slow. */
@@ -53,7 +53,7 @@ final class DiskWatch {
         if (pending.isEmpty() || isSlow(nowNanos)) {
             return deadlineNanos;
         }
-        long slow = pending.peek().nanos + longestNanos;
+        long slow = pending.peek().nanos + maxSyncNanos;
         return slow - deadlineNanos < 0 ? slow : deadlineNanos;
     }
 }

@@ -28,12 +28,12 @@ final class Follower extends Role {
     private final ForwardedReads reads;
     private final RepairBound repair;
     private @Nullable NodeId leader;
-    private boolean leaderGone; // the transport has reported the leader as dead
+    private boolean leaderDead; // the transport has reported the leader as dead
     private long lastHeardNanos;
     private long round; // the highest heartbeat round received
     private long electionDeadlineNanos;
-    private @Nullable Membership votesIn; // the membership that the next field was computed from
-    private boolean votes;
+    private @Nullable Membership cachedMembership; // the membership that the next field was computed from
+    private boolean cachedIsVoter;
     private long verifiedIndex; // the log is known to match the leader's up to here
 
     Follower(RaftCore core, @Nullable NodeId leader, long electionDeadlineNanos) {
@@ -48,11 +48,11 @@ final class Follower extends Role {
     @Override
     @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object
     RaftRole kind() {
-        if (votesIn != log.membership()) {
-            votesIn = log.membership();
-            votes = votesIn.isVoter(core.self());
+        if (cachedMembership != log.membership()) {
+            cachedMembership = log.membership();
+            cachedIsVoter = cachedMembership.isVoter(core.self());
         }
-        return votes ? RaftRole.FOLLOWER : RaftRole.LEARNER;
+        return cachedIsVoter ? RaftRole.FOLLOWER : RaftRole.LEARNER;
     }
 
     @Override
@@ -61,9 +61,9 @@ final class Follower extends Role {
     }
 
     @Override
-    boolean hearsLeader() {
+    boolean hasLiveLeader() {
         return leader != null
-                && !leaderGone
+                && !leaderDead
                 && (core.isQuiescent()
                         || core.nowNanos() - lastHeardNanos < core.settings().electionTimeoutNanos());
     }
@@ -92,7 +92,7 @@ final class Follower extends Role {
         } else if (core.candidacy().mayCampaign()) {
             core.candidacy().campaign();
         } else {
-            loseLeader();
+            forgetLeader();
         }
     }
 
@@ -109,15 +109,15 @@ final class Follower extends Role {
      */
     @Override
     void onPeerGone(NodeId peer) {
-        if (peer.equals(leader) && !leaderGone) {
-            leaderGone = true;
-            core.candidacy().leaderIsGone(peer);
+        if (peer.equals(leader) && !leaderDead) {
+            leaderDead = true;
+            core.candidacy().onLeaderDead(peer);
             electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
         }
     }
 
     /** A server that cannot campaign forgets a silent leader, so that it does not redirect clients there. */
-    private void loseLeader() {
+    private void forgetLeader() {
         leader = null;
         reads.failAll();
         electionDeadlineNanos = core.candidacy().drawDeadline();
@@ -165,8 +165,8 @@ final class Follower extends Role {
             throw new SafetyViolation(leader + " and " + sender + " both lead term " + core.currentTerm());
         }
         leader = sender;
-        leaderGone = false;
-        core.candidacy().heardLeader();
+        leaderDead = false;
+        core.candidacy().onLeaderContact();
         lastHeardNanos = core.nowNanos();
         electionDeadlineNanos = core.candidacy().drawDeadline();
     }
@@ -187,7 +187,7 @@ final class Follower extends Role {
     }
 
     /** Reports lost entries unprompted. An idle leader would otherwise keep counting them as replicated. */
-    private void askForWhatWasLost(NodeId leader) {
+    private void reportLostEntries(NodeId leader) {
         core.send(new AppendEntriesRejected(
                 core.currentTerm(), core.self(), leader, log.lastIndex() + 1, log.last(), true));
     }
@@ -200,18 +200,18 @@ final class Follower extends Role {
     @Override
     public void onHeartbeat(Heartbeat request) {
         follow(request.from());
-        long fromLeader = log.last().term() == core.currentTerm() ? log.lastIndex() : verifiedIndex;
-        log.commitTo(Math.min(request.leaderCommit(), fromLeader));
+        long matchingIndex = log.last().term() == core.currentTerm() ? log.lastIndex() : verifiedIndex;
+        log.commitTo(Math.min(request.leaderCommit(), matchingIndex));
         core.send(new HeartbeatReply(
                 core.currentTerm(),
                 core.self(),
                 request.from(),
                 request.round(),
                 core.storeId(),
-                core.candidacy().leaseBoundNanos()));
+                core.candidacy().leasePromiseNanos()));
         if (log.isUnderRepair()) {
-            askForWhatWasLost(request.from());
-            repair.ask(request.from());
+            reportLostEntries(request.from());
+            repair.sendRequest(request.from());
         }
         round = Math.max(round, request.round());
     }
@@ -272,7 +272,7 @@ final class Follower extends Role {
 
     @Override
     boolean canQuiesce(Set<NodeId> followers) {
-        return leader != null && !leaderGone && reads.isEmpty();
+        return leader != null && !leaderDead && reads.isEmpty();
     }
 
     @Override
@@ -298,7 +298,7 @@ final class Follower extends Role {
         if (leader == null) {
             super.onReadRequested(input);
         } else {
-            reads.ask(input.read(), leader);
+            reads.sendRequest(input.read(), leader);
         }
     }
 

@@ -13,42 +13,42 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardedReads {
 
-    private static final class Waiting {
+    private static final class PendingRead {
         private final long read;
-        private final long giveUpNanos;
-        private long askAgainNanos;
+        private final long expiryNanos;
+        private long resendNanos;
 
-        Waiting(long read, long giveUpNanos, long askAgainNanos) {
+        PendingRead(long read, long expiryNanos, long resendNanos) {
             this.read = read;
-            this.giveUpNanos = giveUpNanos;
-            this.askAgainNanos = askAgainNanos;
+            this.expiryNanos = expiryNanos;
+            this.resendNanos = resendNanos;
         }
     }
 
     private final RaftCore core;
-    private final Map<Long, Waiting> waiting = new TreeMap<>();
+    private final Map<Long, PendingRead> waiting = new TreeMap<>();
 
     ForwardedReads(RaftCore core) {
         this.core = core;
     }
 
-    void ask(long read, NodeId leader) {
+    void sendRequest(long read, NodeId leader) {
         // The id is random, so that a reply to a request from before a restart cannot match this one.
         long id = core.random().nextLong();
-        long giveUp = core.nowNanos() + 2 * core.settings().electionTimeoutNanos();
-        waiting.put(id, new Waiting(read, giveUp, nextTry()));
+        long expiryNanos = core.nowNanos() + 2 * core.settings().electionTimeoutNanos();
+        waiting.put(id, new PendingRead(read, expiryNanos, nextResendNanos()));
         core.send(new ReadRequest(core.currentTerm(), core.self(), leader, id));
     }
 
     void onReply(ReadReply reply) {
-        Waiting answered = waiting.remove(reply.id());
+        PendingRead answered = waiting.remove(reply.id());
         if (answered == null) {
             return;
         }
         // A full disk accepts no commands, so the read would wait until there is space. The leader can serve it now.
-        boolean unreachable = core.disk().isFull() && reply.index() > core.lastIndex();
+        boolean cannotCatchUp = core.disk().isFull() && reply.index() > core.lastIndex();
         core.emit(
-                unreachable
+                cannotCatchUp
                         ? new Notice.ReadFailed(answered.read, Notice.Refusal.NOT_LEADER)
                         : new Notice.ReadReady(answered.read, reply.index()));
     }
@@ -56,15 +56,15 @@ final class ForwardedReads {
     void onTimePassed(@Nullable NodeId leader) {
         long now = core.nowNanos();
         waiting.values().removeIf(read -> {
-            boolean tooLate = now - read.giveUpNanos >= 0;
-            if (tooLate) {
+            boolean expired = now - read.expiryNanos >= 0;
+            if (expired) {
                 core.emit(new Notice.ReadFailed(read.read, Notice.Refusal.TIMED_OUT));
             }
-            return tooLate;
+            return expired;
         });
         waiting.forEach((id, read) -> {
-            if (leader != null && now - read.askAgainNanos >= 0) {
-                read.askAgainNanos = nextTry();
+            if (leader != null && now - read.resendNanos >= 0) {
+                read.resendNanos = nextResendNanos();
                 core.send(new ReadRequest(core.currentTerm(), core.self(), leader, id));
             }
         });
@@ -82,14 +82,14 @@ final class ForwardedReads {
     /** The earlier of {@code deadlineNanos} and the next retry or expiry of a read. */
     long earlierDeadline(long deadlineNanos) {
         long earliest = deadlineNanos;
-        for (Waiting read : waiting.values()) {
-            earliest = read.giveUpNanos - earliest < 0 ? read.giveUpNanos : earliest;
-            earliest = read.askAgainNanos - earliest < 0 ? read.askAgainNanos : earliest;
+        for (PendingRead read : waiting.values()) {
+            earliest = read.expiryNanos - earliest < 0 ? read.expiryNanos : earliest;
+            earliest = read.resendNanos - earliest < 0 ? read.resendNanos : earliest;
         }
         return earliest;
     }
 
-    private long nextTry() {
+    private long nextResendNanos() {
         return core.nowNanos() + 2 * core.settings().heartbeatIntervalNanos();
     }
 }

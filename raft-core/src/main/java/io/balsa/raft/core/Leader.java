@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The role that accepts proposals and reads, replicates the log and commits entries (sections 3.5, 3.6 and 6.4). */
 final class Leader extends Role {
 
-    private static final int FULL_DISK_TRIAL = 3; // election timeouts
+    private static final int FULL_DISK_COMMIT_TIMEOUTS = 3; // election timeouts
 
     private final Replicator replicator;
     private final Commitment commitment;
@@ -69,7 +69,7 @@ final class Leader extends Role {
 
     /** Always true, so that candidates cannot depose a healthy leader. An unhealthy one steps down by itself. */
     @Override
-    boolean hearsLeader() {
+    boolean hasLiveLeader() {
         return true;
     }
 
@@ -128,7 +128,7 @@ final class Leader extends Role {
                 && !commitment.hasCommittedInTerm()
                 && !core.candidacy().isOnlyVoter()
                 && core.nowNanos() - electedNanos
-                        >= FULL_DISK_TRIAL * core.settings().electionTimeoutNanos();
+                        >= FULL_DISK_COMMIT_TIMEOUTS * core.settings().electionTimeoutNanos();
     }
 
     /**
@@ -155,8 +155,8 @@ final class Leader extends Role {
         sendHeartbeats();
         replicator.checkFollowers();
         transfer.advance(true);
-        transfer.offer();
-        if (changer.isFree() && !transfer.isUnderWay()) {
+        transfer.offerIfDiskFull();
+        if (changer.canAppend() && !transfer.isInProgress()) {
             stores.nextMembership().ifPresent(this::append);
         }
     }
@@ -164,11 +164,11 @@ final class Leader extends Role {
     private void sendHeartbeats() {
         round++;
         heartbeatDeadlineNanos = core.nowNanos() + core.heartbeatIntervalNanos();
-        lease.roundBegins(round, core.nowNanos());
-        replicator.roundBegins(round);
+        lease.onRoundStarted(round, core.nowNanos());
+        replicator.onRoundStarted(round);
         for (Progress follower : replicator.followers()) {
-            long known = Math.min(follower.matchIndex(), log.commitIndex());
-            core.send(new Heartbeat(core.currentTerm(), core.self(), follower.id(), known, round));
+            long leaderCommit = Math.min(follower.matchIndex(), log.commitIndex());
+            core.send(new Heartbeat(core.currentTerm(), core.self(), follower.id(), leaderCommit, round));
         }
     }
 
@@ -286,7 +286,7 @@ final class Leader extends Role {
 
     @Override
     public void onInstallSnapshotReply(InstallSnapshotReply reply) {
-        Progress follower = replicator.heard(reply.from());
+        Progress follower = replicator.recordContact(reply.from());
         if (follower != null) {
             replicator.feeder().onReply(follower, reply);
         }
@@ -348,15 +348,15 @@ final class Leader extends Role {
         if (commitment.hasCommittedInTerm() && reads.startRound(round + 1)) {
             heartbeat();
         }
-        if (reads.isInRound()) {
-            reads.takeConfirmed(confirmedRound()).forEach(this::answer);
+        if (reads.awaitsConfirmation()) {
+            reads.takeConfirmed(confirmedRound()).forEach(this::completeRead);
         }
         changer.advancePending();
         transfer.advance(false);
         replicator.replicate();
     }
 
-    private void answer(ReadQueue.Waiting read) {
+    private void completeRead(ReadQueue.Read read) {
         if (read.reader().equals(core.self())) {
             core.emit(new Notice.ReadReady(read.id(), read.index()));
         } else {
@@ -368,8 +368,8 @@ final class Leader extends Role {
 
     @Override
     boolean canQuiesce(Set<NodeId> followers) {
-        return !reads.isInRound()
-                && !transfer.isUnderWay()
+        return !reads.awaitsConfirmation()
+                && !transfer.isInProgress()
                 && changer.isIdle()
                 && stores.isIdle()
                 && replicator.followers().stream().noneMatch(Progress::isLeaving)
@@ -388,7 +388,7 @@ final class Leader extends Role {
     void onHostContact(NodeId peer, long nanos) {
         Progress follower = replicator.follower(peer);
         if (follower != null && nanos - follower.lastHeardNanos() > 0) {
-            follower.heard(nanos);
+            follower.recordContact(nanos);
         }
     }
 
@@ -423,23 +423,23 @@ final class Leader extends Role {
 
     @Override
     void onTransferRequested(Input.TransferRequested input) {
-        if (transfer.onRequested(input, changer.isBusy())) {
+        if (transfer.onRequested(input, changer.awaitsCommit())) {
             sendHeartbeats();
         }
     }
 
     @Override
     void onNotReady(HeartbeatReply reply, Readiness readiness) {
-        transfer.candidates().onNotReady(reply.from(), reply.round(), readiness);
+        transfer.ranking().onNotReady(reply.from(), reply.round(), readiness);
     }
 
     @Override
     void onPeerGone(NodeId peer) {
-        transfer.candidates().onGone(peer);
+        transfer.ranking().onDead(peer);
     }
 
     boolean isTransferring() {
-        return transfer.isUnderWay();
+        return transfer.isInProgress();
     }
 
     boolean hasCommittedInTerm() {

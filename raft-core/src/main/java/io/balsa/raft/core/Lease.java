@@ -20,7 +20,7 @@ final class Lease {
     }
 
     /** Records when a heartbeat round is sent. */
-    void roundBegins(long round, long nowNanos) {
+    void onRoundStarted(long round, long nowNanos) {
         sentNanos[(int) (round % sentNanos.length)] = nowNanos;
     }
 

@@ -38,17 +38,17 @@ final class MembershipChanger {
     }
 
     /** Whether a caller waits for a commit. */
-    boolean isBusy() {
+    boolean awaitsCommit() {
         return committing != null || (!waiting.isEmpty() && !isMembershipCommitted());
     }
 
     /** Whether every request is answered and every change is complete. */
     boolean isIdle() {
-        return waiting.isEmpty() && deferred.isEmpty() && isFree();
+        return waiting.isEmpty() && deferred.isEmpty() && canAppend();
     }
 
     /** Whether a change may be appended: the current membership and an entry of this term are both committed. */
-    boolean isFree() {
+    boolean canAppend() {
         return committing == null && isMembershipCommitted() && leader.hasCommittedInTerm();
     }
 
@@ -64,7 +64,7 @@ final class MembershipChanger {
     private void attempt(Deferred request) {
         try {
             begin(request.input);
-        } catch (ChangedMembership.Impossible e) {
+        } catch (ChangedMembership.Refused e) {
             boolean mayWait = request.input.repeatable()
                     && deferred.size() < MAX_WAITING
                     && core.nowNanos() - request.deadlineNanos < 0;
@@ -84,28 +84,28 @@ final class MembershipChanger {
                 || reason == ChangeRefusal.LAGS;
     }
 
-    private void begin(Input.ChangeRequested input) throws ChangedMembership.Impossible {
-        requireFree();
+    private void begin(Input.ChangeRequested input) throws ChangedMembership.Refused {
+        requireCanAppend();
         MembershipChange change = input.change();
         if (!input.repeatable() && waiting.stream().anyMatch(earlier -> earlier.isRepeatedBy(change))) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.CHANGE_IN_PROGRESS);
+            throw new ChangedMembership.Refused(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
         long index = log.membershipIndex();
         if (change.expectedIndex().orElse(index) != index) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
+            throw new ChangedMembership.Refused(ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
         }
         Membership before = log.membership();
         Membership target = input.repeatable()
-                ? ChangedMembership.finishing(before, change, log::wasMember)
+                ? ChangedMembership.ofRepeated(before, change, log::wasMember)
                 : ChangedMembership.of(before, change);
         if (!target.equals(before) && !hasQuorum(target)) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.QUORUM_LOST);
+            throw new ChangedMembership.Refused(ChangeRefusal.QUORUM_LOST);
         }
         List<NodeId> awaited = awaitedVoters(input, before, target);
         requireCapacity(change, awaited);
         supersede(change);
 
-        Membership staged = ChangedMembership.withNewcomersAsLearners(before, target);
+        Membership staged = ChangedMembership.withNewVotersAsLearners(before, target);
         if (!staged.equals(before)) {
             leader.append(staged);
         }
@@ -119,15 +119,15 @@ final class MembershipChanger {
     }
 
     /** "A leader must not append a new configuration entry until the previous one is committed", nor before a no-op is. */
-    private void requireFree() throws ChangedMembership.Impossible {
+    private void requireCanAppend() throws ChangedMembership.Refused {
         if (committing != null || !isMembershipCommitted()) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.CHANGE_IN_PROGRESS);
+            throw new ChangedMembership.Refused(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
         if (!leader.hasCommittedInTerm()) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.NOT_READY);
+            throw new ChangedMembership.Refused(ChangeRefusal.NOT_READY);
         }
         if (leader.isTransferring()) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.TRANSFER_IN_PROGRESS);
+            throw new ChangedMembership.Refused(ChangeRefusal.TRANSFER_IN_PROGRESS);
         }
     }
 
@@ -143,17 +143,17 @@ final class MembershipChanger {
 
     /** The servers to which the change gives a vote. An addition waits for its server; a promotion is refused if that lags. */
     private List<NodeId> awaitedVoters(Input.ChangeRequested input, Membership before, Membership target)
-            throws ChangedMembership.Impossible {
+            throws ChangedMembership.Refused {
         List<NodeId> awaited = new ArrayList<>();
         for (MembershipChange.Step step : input.change().steps()) {
-            NodeId id = PendingChange.subject(step);
+            NodeId id = PendingChange.serverOf(step);
             boolean promotes = step instanceof MembershipChange.Promote;
             if ((promotes || step instanceof MembershipChange.Add)
                     && target.isVoter(id)
                     && !id.equals(core.self())
                     && (input.repeatable() || !before.isVoter(id))) {
                 if (promotes && before.contains(id) && !leader.hasCaughtUp(id)) {
-                    throw new ChangedMembership.Impossible(ChangeRefusal.LAGS);
+                    throw new ChangedMembership.Refused(ChangeRefusal.LAGS);
                 }
                 awaited.add(id);
             }
@@ -162,13 +162,13 @@ final class MembershipChanger {
     }
 
     /** A full list still admits a repetition, a correction, or a change that waits for no learner. */
-    private void requireCapacity(MembershipChange change, List<NodeId> awaited) throws ChangedMembership.Impossible {
+    private void requireCapacity(MembershipChange change, List<NodeId> awaited) throws ChangedMembership.Refused {
         if (waiting.size() >= MAX_WAITING
                 && !awaited.isEmpty()
                 && waiting.stream()
                         .noneMatch(earlier ->
                                 earlier.isRepeatedBy(change) || earlier.isContradictedBy(change, log.membership()))) {
-            throw new ChangedMembership.Impossible(ChangeRefusal.CHANGE_IN_PROGRESS);
+            throw new ChangedMembership.Refused(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
     }
 
@@ -197,19 +197,19 @@ final class MembershipChanger {
         waiting.add(accepted);
     }
 
-    /** Tries to append, confirm or fail an accepted change, and returns whether it did. Requires {@link #isFree}. */
+    /** Tries to append, confirm or fail an accepted change, and returns whether it did. Requires {@link #canAppend}. */
     private boolean advance(PendingChange change) {
         Membership target;
         try {
             target = change.target(log);
-        } catch (ChangedMembership.Impossible e) {
+        } catch (ChangedMembership.Refused e) {
             refuse(change, ChangeRefusal.SUPERSEDED);
             return true;
         }
         boolean ready = !leader.isTransferring() && change.awaited.stream().allMatch(leader::hasCaughtUp);
         if (ready && target.equals(log.membership())) {
             if (isConfirmed(change)) {
-                done(change.input);
+                complete(change.input);
                 return true;
             }
         } else if (ready && hasQuorum(target)) {
@@ -217,11 +217,11 @@ final class MembershipChanger {
             leader.append(leader.withKnownStores(ChangedMembership.stepTowards(target, log.membership())));
             return true;
         }
-        boolean late = core.nowNanos() - change.deadlineNanos >= 0;
-        if (late) {
+        boolean timedOut = core.nowNanos() - change.deadlineNanos >= 0;
+        if (timedOut) {
             refuse(change, ChangeRefusal.CATCH_UP_TIMED_OUT);
         }
-        return late;
+        return timedOut;
     }
 
     /**
@@ -249,19 +249,19 @@ final class MembershipChanger {
     }
 
     /** Repetitions get the same reply now, because a leader that has removed itself could not give it later. */
-    private void finish(PendingChange made) {
-        done(made.input);
+    private void finish(PendingChange committed) {
+        complete(committed.input);
         for (PendingChange other : List.copyOf(waiting)) {
-            if (made.isRepeatedBy(other.input.change())) {
+            if (committed.isRepeatedBy(other.input.change())) {
                 waiting.remove(other);
-                done(other.input);
+                complete(other.input);
             }
         }
     }
 
     /** Advances the waiting changes, oldest first, and retries the deferred ones. */
     void advancePending() {
-        for (int i = 0; i < waiting.size() && isFree(); i++) {
+        for (int i = 0; i < waiting.size() && canAppend(); i++) {
             if (advance(waiting.get(i))) {
                 waiting.remove(i--);
             }
@@ -273,7 +273,7 @@ final class MembershipChanger {
         }
     }
 
-    private void done(Input.ChangeRequested input) {
+    private void complete(Input.ChangeRequested input) {
         core.emit(new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex()));
     }
 
@@ -283,7 +283,7 @@ final class MembershipChanger {
 
     /** The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests expire with a heartbeat. */
     long earlierDeadline(long deadlineNanos) {
-        if (waiting.isEmpty() || !isFree()) {
+        if (waiting.isEmpty() || !canAppend()) {
             return deadlineNanos;
         }
         long oldestNanos = waiting.get(0).deadlineNanos;

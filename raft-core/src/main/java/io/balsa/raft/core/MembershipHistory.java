@@ -21,7 +21,7 @@ final class MembershipHistory {
     record Row(long index, Membership membership) {}
 
     private final List<Row> rows = new ArrayList<>(); // the first is committed, and is never dropped
-    private final List<NodeId> former = new ArrayList<>(); // members seen only in dropped rows, oldest first
+    private final List<NodeId> formerMembers = new ArrayList<>(); // members seen only in dropped rows, oldest first
 
     MembershipHistory(StoredState stored) {
         rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.initialMembership())));
@@ -96,15 +96,17 @@ final class MembershipHistory {
     }
 
     boolean wasMember(NodeId id) {
-        return former.contains(id) || rows.stream().anyMatch(row -> row.membership.contains(id));
+        return formerMembers.contains(id) || rows.stream().anyMatch(row -> row.membership.contains(id));
     }
 
     private void rememberFormer(Membership dropped, Membership kept) {
         for (NodeId id : dropped.members().keySet()) {
-            if (!kept.contains(id) && !former.contains(id)) {
-                former.add(id);
+            if (!kept.contains(id) && !formerMembers.contains(id)) {
+                formerMembers.add(id);
             }
         }
-        former.subList(0, Math.max(0, former.size() - Membership.MAX_MEMBERS)).clear();
+        formerMembers
+                .subList(0, Math.max(0, formerMembers.size() - Membership.MAX_MEMBERS))
+                .clear();
     }
 }

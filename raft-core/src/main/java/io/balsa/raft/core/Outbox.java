@@ -19,8 +19,8 @@ final class Outbox {
     }
 
     void send(Message message) {
-        if (message instanceof AfterSync promise) {
-            messagesAfterSync.add(promise);
+        if (message instanceof AfterSync afterSync) {
+            messagesAfterSync.add(afterSync);
         } else {
             messages.add(message);
         }

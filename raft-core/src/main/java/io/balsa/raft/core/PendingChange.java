@@ -41,9 +41,9 @@ final class PendingChange {
     /**
      * The result of applying the change to the current membership.
      *
-     * @throws ChangedMembership.Impossible if a change that overtook this one rules it out
+     * @throws ChangedMembership.Refused if a change that overtook this one rules it out
      */
-    Membership target(RaftLog log) throws ChangedMembership.Impossible {
+    Membership target(RaftLog log) throws ChangedMembership.Refused {
         if (targetIndex != log.membershipIndex()) {
             if (input.change().expectedIndex().isPresent()) {
                 ChangedMembership.requireSameExceptStores(base, log.membership());
@@ -71,7 +71,7 @@ final class PendingChange {
         return later.steps().stream()
                 .filter(step -> adds || !own.contains(step))
                 .filter(step -> !changesOnlyPriority(step, inEffect))
-                .anyMatch(step -> own.stream().anyMatch(mine -> subject(mine).equals(subject(step))));
+                .anyMatch(step -> own.stream().anyMatch(mine -> serverOf(mine).equals(serverOf(step))));
     }
 
     private static boolean changesOnlyPriority(MembershipChange.Step step, Membership inEffect) {
@@ -83,7 +83,7 @@ final class PendingChange {
     }
 
     /** The server that a step is about. */
-    static NodeId subject(MembershipChange.Step step) {
+    static NodeId serverOf(MembershipChange.Step step) {
         if (step instanceof MembershipChange.Add add) {
             return add.member().id();
         } else if (step instanceof MembershipChange.Alter alter) {

@@ -31,7 +31,7 @@ final class PreCandidate extends Campaigner {
     }
 
     @Override
-    void ask(NodeId voter) {
+    void requestVote(NodeId voter) {
         core.send(new PreVote(core.currentTerm(), core.self(), voter, log.last()));
     }
 
@@ -43,7 +43,7 @@ final class PreCandidate extends Campaigner {
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
         if (core.candidacy().isRemovedBy(reply.removedAt())) {
-            core.candidacy().removed();
+            core.candidacy().onRemoved();
         } else if (reply.requestTerm() == core.currentTerm()) { // ignore replies from earlier terms
             count(reply.from(), reply.granted());
         }

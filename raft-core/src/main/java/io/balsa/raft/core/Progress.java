@@ -39,27 +39,27 @@ final class Progress {
     private boolean awaitsLoad; // old entries are being read
     private boolean loadFailed; // the read failed; retry after the next heartbeat
     private long lastHeardNanos;
-    private long lastCountedNanos;
+    private long lastQuorumContactNanos;
     private long confirmedRound;
     private long leaseRound; // the latest round confirmed with a lease promise
-    private long lastExchangeNanos;
+    private long lastReplicationNanos;
     private long storeId; // 0 until the follower reports it
     private long formerStoreId; // before it was removed and added again; 0 if there is none
-    private long storeHeardInRound; // the leader's heartbeat round at the last reply from that store
+    private long lastStoreReplyRound; // the leader's heartbeat round at the last reply from that store
     private boolean lostStore; // its store differs from the one in the membership
     private boolean silenceReported;
     private boolean leaving;
-    private boolean leavingTimed;
-    private long leavesAtNanos;
+    private boolean hasStopTime;
+    private long stopNanos;
     private @Nullable SnapshotTransfer transfer; // set in SNAPSHOT mode
-    private @Nullable Rejoining rejoining; // set after a snapshot, until the follower has caught up
+    private @Nullable SnapshotCatchUp snapshotCatchUp; // set after a snapshot, until the follower has caught up
 
     Progress(NodeId id, long nextIndex, long nowNanos, CoreSettings settings) {
         this.id = id;
         this.nextIndex = nextIndex;
-        this.lastExchangeNanos = nowNanos;
+        this.lastReplicationNanos = nowNanos;
         this.lastHeardNanos = nowNanos; // a grace period for the first reply
-        this.lastCountedNanos = nowNanos;
+        this.lastQuorumContactNanos = nowNanos;
         this.catchUp = new CatchUp(nextIndex - 1, nowNanos, settings.electionTimeoutNanos());
     }
 
@@ -99,24 +99,24 @@ final class Progress {
     boolean isPaused(SendWindow window) {
         return switch (mode) {
             case PROBE -> awaitsProbe || awaitsLoad;
-            case REPLICATE -> inflight.fills(window) || nextIndex > lastWithin(window) || awaitsLoad;
+            case REPLICATE -> inflight.fills(window) || nextIndex > lastIndexWithin(window) || awaitsLoad;
             case SNAPSHOT -> true;
         };
     }
 
     /** The highest index that the window allows to be in flight, counting all unacknowledged entries. */
-    long lastWithin(SendWindow window) {
+    long lastIndexWithin(SendWindow window) {
         return (mode == Mode.REPLICATE ? matchIndex : nextIndex - 1) + window.maxEntries();
     }
 
-    void heard(long nowNanos) {
+    void recordContact(long nowNanos) {
         lastHeardNanos = nowNanos;
-        lastCountedNanos = lostStore ? lastCountedNanos : nowNanos;
+        lastQuorumContactNanos = lostStore ? lastQuorumContactNanos : nowNanos;
     }
 
     /** The time of the last reply that counts for CheckQuorum. Replies after a lost store do not. */
-    long lastCountedNanos() {
-        return lastCountedNanos;
+    long lastQuorumContactNanos() {
+        return lastQuorumContactNanos;
     }
 
     // --- store identity ---
@@ -128,38 +128,38 @@ final class Progress {
      * after the known store was last heard from proves that another store is newer. The first store to reply needs no
      * proof, even if the membership records another: that record predates all messages of this leader.
      *
-     * @param answeredRound the heartbeat round that the reply acknowledges; 0 for other replies
+     * @param repliedRound the heartbeat round that the reply acknowledges; 0 for other replies
      */
-    boolean isFromCurrentStore(long store, long answeredRound) {
+    boolean isFromCurrentStore(long store, long repliedRound) {
         boolean isFirst = storeId == 0 && store != formerStoreId;
-        return store == 0 || isFirst || store == storeId || answeredRound > storeHeardInRound;
+        return store == 0 || isFirst || store == storeId || repliedRound > lastStoreReplyRound;
     }
 
     /**
      * Records a reply from the follower's {@linkplain #isFromCurrentStore current} store.
      *
      * @param store the store id in the reply; 0 if absent
-     * @param known the store id in the membership; 0 if absent
+     * @param recordedStore the store id in the membership; 0 if absent
      * @param latestRound the leader's latest heartbeat round
      * @return whether this reply reveals that the follower has lost its store
      */
-    boolean recordStore(long store, long known, long latestRound) {
-        storeHeardInRound = latestRound;
+    boolean recordStore(long store, long recordedStore, long latestRound) {
+        lastStoreReplyRound = latestRound;
         if (store == 0 || store == storeId) {
             return false;
         }
-        boolean another = known != 0 && known != store;
-        if (storeId != 0 || another) {
+        boolean differs = recordedStore != 0 && recordedStore != store;
+        if (storeId != 0 || differs) {
             matchIndex = 0;
             confirmedRound = 0;
             leaseRound = 0;
-            catchUp.startOver();
+            catchUp.reset();
             transfer = null;
             probeFrom(1);
         }
         storeId = store;
-        lostStore = another;
-        return another;
+        lostStore = differs;
+        return differs;
     }
 
     /** The store that the follower last replied from; 0 if unknown. */
@@ -173,8 +173,8 @@ final class Progress {
     }
 
     /** Compares the follower's store with the one that a new membership records. */
-    void compareStoreWith(long known) {
-        lostStore = known != 0 && storeId != 0 && known != storeId;
+    void compareStoreWith(long recordedStore) {
+        lostStore = recordedStore != 0 && storeId != 0 && recordedStore != storeId;
     }
 
     /** Whether the follower could vote without delaying commits. */
@@ -183,9 +183,9 @@ final class Progress {
     }
 
     /** Updates the catch-up state against the leader's current last index. */
-    void observe(long lastIndex, long nowNanos) {
-        catchUp.reached(matchIndex, lastIndex, nowNanos);
-        rejoining = matchIndex >= lastIndex ? null : rejoining;
+    void updateCatchUp(long lastIndex, long nowNanos) {
+        catchUp.onProgress(matchIndex, lastIndex, nowNanos);
+        snapshotCatchUp = matchIndex >= lastIndex ? null : snapshotCatchUp;
     }
 
     // --- silence and removal ---
@@ -199,16 +199,16 @@ final class Progress {
     }
 
     /** Marks the follower as removed. Replication continues, so that it learns of the removal. */
-    void leave() {
+    void markRemoved() {
         leaving = true;
-        leavingTimed = false;
+        hasStopTime = false;
     }
 
     /** Sets the time at which replication to a removed follower stops, once the removal is committed. */
-    void leaveAt(long nanos) {
-        if (leaving && !leavingTimed) {
-            leavingTimed = true;
-            leavesAtNanos = nanos;
+    void stopReplicatingAt(long nanos) {
+        if (leaving && !hasStopTime) {
+            hasStopTime = true;
+            stopNanos = nanos;
         }
     }
 
@@ -217,26 +217,26 @@ final class Progress {
         return leaving;
     }
 
-    boolean hasLeft(long nowNanos) {
-        return leavingTimed && nowNanos - leavesAtNanos >= 0;
+    boolean isPastStopTime(long nowNanos) {
+        return hasStopTime && nowNanos - stopNanos >= 0;
     }
 
     /** Replaces the progress of a node that was removed. Late replies from the store that it had then must not count. */
-    void replace(Progress former, long latestRound) {
+    void rememberFormerStore(Progress former, long latestRound) {
         formerStoreId = former.storeId == 0 ? former.formerStoreId : former.storeId;
-        storeHeardInRound = latestRound;
+        lastStoreReplyRound = latestRound;
     }
 
     // --- replication ---
 
-    /** Records a heartbeat reply, which includes a lease promise if {@code bound}. */
-    void confirm(long round, boolean bound) {
+    /** Records a heartbeat reply, which includes a lease promise if {@code hasLeasePromise}. */
+    void confirm(long round, boolean hasLeasePromise) {
         confirmedRound = Math.max(confirmedRound, round);
-        leaseRound = bound ? Math.max(leaseRound, round) : leaseRound;
+        leaseRound = hasLeasePromise ? Math.max(leaseRound, round) : leaseRound;
     }
 
     /** Records a sent AppendEntries. For an empty one, {@code lastIndex} is its previous index. */
-    void sent(long lastIndex, long bytes) {
+    void onSent(long lastIndex, long bytes) {
         if (mode == Mode.PROBE) {
             awaitsProbe = true;
             return;
@@ -248,7 +248,7 @@ final class Progress {
     }
 
     /** Records that the follower's log is durable up to {@code index}. A stale reply changes nothing. */
-    void accepted(long index) {
+    void onAccepted(long index) {
         matchIndex = Math.max(matchIndex, index);
         inflight.freeUpTo(index);
         if (mode == Mode.PROBE) {
@@ -262,16 +262,16 @@ final class Progress {
     /**
      * Records that the follower has no entry matching the one at {@code rejectedIndex}.
      *
-     * @param agreement the highest index at which the logs may match
+     * @param possibleMatch the highest index at which the logs may match
      * @return whether the rejection was current, so that a new probe is due
      */
-    boolean rejected(long rejectedIndex, long agreement) {
+    boolean onRejected(long rejectedIndex, long possibleMatch) {
         // One lost message causes many rejections in a pipeline. All but the first are stale.
         boolean stale = mode == Mode.REPLICATE ? rejectedIndex <= matchIndex : rejectedIndex != nextIndex - 1;
         if (stale || mode == Mode.SNAPSHOT) {
             return false;
         }
-        probeFrom(Math.max(matchIndex, Math.min(agreement, rejectedIndex - 1)) + 1);
+        probeFrom(Math.max(matchIndex, Math.min(possibleMatch, rejectedIndex - 1)) + 1);
         return true;
     }
 
@@ -280,12 +280,12 @@ final class Progress {
      *
      * @return false if the loss was already known, so that the entries are not resent twice
      */
-    boolean lost(long lastIndex) {
+    boolean onEntriesLost(long lastIndex) {
         if (matchIndex <= lastIndex) {
             return false;
         }
         matchIndex = lastIndex;
-        catchUp.startOver();
+        catchUp.reset();
         transfer = null;
         probeFrom(lastIndex + 1);
         return true;
@@ -322,12 +322,12 @@ final class Progress {
     }
 
     /** Restarts the retransmission timer, because entries were sent or acknowledged. */
-    void exchanged(long nowNanos) {
-        lastExchangeNanos = nowNanos;
+    void onReplicationActivity(long nowNanos) {
+        lastReplicationNanos = nowNanos;
     }
 
-    long lastExchangeNanos() {
-        return lastExchangeNanos;
+    long lastReplicationNanos() {
+        return lastReplicationNanos;
     }
 
     /**
@@ -351,19 +351,19 @@ final class Progress {
     }
 
     /** Ends the snapshot transfer and probes from the match index, which may lead to a newer snapshot. */
-    void leaveSnapshot() {
+    void finishSnapshot() {
         assert mode == Mode.SNAPSHOT : "in " + mode;
         transfer = null;
-        rejoining = new Rejoining();
+        snapshotCatchUp = new SnapshotCatchUp();
         probeFrom(matchIndex + 1);
     }
 
     /** Whether the follower is still gaining on the log after a snapshot, so that its entries should be retained. */
-    boolean isRejoining(long lastIndex, long nowNanos, long patienceNanos) {
-        if (rejoining != null && !rejoining.isGaining(lastIndex - matchIndex, nowNanos, patienceNanos)) {
-            rejoining = null;
+    boolean isCatchingUpAfterSnapshot(long lastIndex, long nowNanos, long maxStallNanos) {
+        if (snapshotCatchUp != null && !snapshotCatchUp.isGaining(lastIndex - matchIndex, nowNanos, maxStallNanos)) {
+            snapshotCatchUp = null;
         }
-        return rejoining != null;
+        return snapshotCatchUp != null;
     }
 
     void awaitLoad() {

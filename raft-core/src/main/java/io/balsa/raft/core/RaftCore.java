@@ -66,7 +66,7 @@ public final class RaftCore implements Input.Handler {
         this.random = random;
         this.nowNanos = nowNanos;
         storeId = stored.identity().storeId();
-        disk = new DiskWatch(settings.options().longestSyncNanos());
+        disk = new DiskWatch(settings.options().maxSyncNanos());
         successors = new SuccessorWatch(this);
         // A snapshot can become durable before the term in which it arrived. No vote was sent in that term.
         hardStateUnwritten = stored.last().term() > stored.hardState().currentTerm();
@@ -280,7 +280,7 @@ public final class RaftCore implements Input.Handler {
             quiescent = false;
             resumed.silentNanos().forEach((peer, silence) -> role.onHostContact(peer, nowNanos - silence));
         } else if (input instanceof Input.ElectionsAllowed turn) {
-            candidacy.allow(turn.allowed());
+            candidacy.setTurn(turn.allowed());
         } else if (input instanceof Input.HostContact contact) {
             role.onHostContact(contact.peer(), contact.nanos());
         } else if (input instanceof Input.Crowded host) {
@@ -398,8 +398,8 @@ public final class RaftCore implements Input.Handler {
         if (!message.to().equals(self) || message.from().equals(self)) {
             return;
         }
-        boolean aboutAnotherTerm = message instanceof PreVote || message instanceof PreVoteReply;
-        if (message.term() < currentTerm() && !aboutAnotherTerm) {
+        boolean isPreVoteMessage = message instanceof PreVote || message instanceof PreVoteReply;
+        if (message.term() < currentTerm() && !isPreVoteMessage) {
             message.dispatch(new StaleMessageHandler(this));
             return;
         }

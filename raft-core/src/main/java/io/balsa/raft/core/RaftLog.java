@@ -29,12 +29,12 @@ final class RaftLog {
     private final List<EntryRun> unwritten = new ArrayList<>();
     private Optional<SnapshotInfo> snapshot;
     private long restorableIndex; // of the latest snapshot taken or installed here
-    private Optional<SnapshotInfo> uninstalled = Optional.empty(); // to be installed with the next Ready
-    private long installedBy; // that Ready's number, until it is durable; otherwise 0
-    private long uncompactedIndex; // to compact to with the next Ready; 0 if none
+    private Optional<SnapshotInfo> pendingInstall = Optional.empty(); // to be installed with the next Ready
+    private long installReadyNumber; // that Ready's number, until it is durable; otherwise 0
+    private long pendingCompactIndex; // to compact to with the next Ready; 0 if none
     private long durableIndex;
     private long commitIndex;
-    private long handedOutIndex;
+    private long deliveredIndex;
     private LogPosition repairTarget; // the log's end before corruption, until it is repaired; otherwise ZERO
     private boolean repairEndUnwritten;
 
@@ -48,7 +48,7 @@ final class RaftLog {
         // "commitIndex … initialized to 0" (figure 3.1), but entries covered by a snapshot are known to be committed.
         commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
         restorableIndex = commitIndex;
-        handedOutIndex = commitIndex;
+        deliveredIndex = commitIndex;
         endRepairIfCaughtUp();
     }
 
@@ -311,7 +311,7 @@ final class RaftLog {
         if (index > baseIndex()) {
             terms.compactTo(index);
             memberships.compactTo(index);
-            uncompactedIndex = index;
+            pendingCompactIndex = index;
         }
     }
 
@@ -324,8 +324,8 @@ final class RaftLog {
         assert !contains(received.last()) : received + " is of entries that are here";
         snapshot = Optional.of(received);
         restorableIndex = received.index();
-        uninstalled = snapshot;
-        uncompactedIndex = 0;
+        pendingInstall = snapshot;
+        pendingCompactIndex = 0;
         terms.resetTo(received.last());
         recent.clear();
         memberships.resetTo(received);
@@ -333,30 +333,30 @@ final class RaftLog {
         capWrites(received.index());
         durableIndex = received.index();
         commitIndex = received.index();
-        handedOutIndex = commitIndex;
+        deliveredIndex = commitIndex;
         endRepairIfCaughtUp();
     }
 
     /** Whether a snapshot installation is not yet durable. */
     boolean isInstalling() {
-        return uninstalled.isPresent() || installedBy != 0;
+        return pendingInstall.isPresent() || installReadyNumber != 0;
     }
 
     /** The snapshot to be installed with the next Ready. */
-    Optional<SnapshotInfo> takeUninstalled(long number) {
-        Optional<SnapshotInfo> taken = uninstalled;
-        uninstalled = Optional.empty();
+    Optional<SnapshotInfo> takePendingInstall(long number) {
+        Optional<SnapshotInfo> taken = pendingInstall;
+        pendingInstall = Optional.empty();
         if (taken.isPresent()) {
             writes.add(new Write(number, taken.get().index()));
-            installedBy = number;
+            installReadyNumber = number;
         }
         return taken;
     }
 
     /** The index to compact the storage to with the next Ready; 0 if unchanged. */
-    long takeUncompacted() {
-        long taken = uncompactedIndex;
-        uncompactedIndex = 0;
+    long takePendingCompaction() {
+        long taken = pendingCompactIndex;
+        pendingCompactIndex = 0;
         return taken;
     }
 
@@ -364,7 +364,7 @@ final class RaftLog {
 
     /** Whether the storage has anything to do. */
     boolean hasUnwritten() {
-        return !unwritten.isEmpty() || uninstalled.isPresent() || uncompactedIndex > 0;
+        return !unwritten.isEmpty() || pendingInstall.isPresent() || pendingCompactIndex > 0;
     }
 
     /** The entries to be written with the Ready of this number. */
@@ -381,17 +381,17 @@ final class RaftLog {
         while (!writes.isEmpty() && writes.peek().number <= number) {
             durableIndex = Math.max(durableIndex, writes.remove().lastIndex);
         }
-        installedBy = number >= installedBy ? 0 : installedBy;
+        installReadyNumber = number >= installReadyNumber ? 0 : installReadyNumber;
         recent.trim(durableIndex);
     }
 
     /** Drops cached entries that are durable and were handed to the state machine. */
     void evictCommitted() {
-        recent.trim(Math.min(durableIndex, handedOutIndex), 0);
+        recent.trim(Math.min(durableIndex, deliveredIndex), 0);
     }
 
     boolean hasCommitted() {
-        return commitIndex > handedOutIndex;
+        return commitIndex > deliveredIndex;
     }
 
     /** The cached runs with entries committed since the last call. Older entries may already have been evicted. */
@@ -399,18 +399,18 @@ final class RaftLog {
         if (!hasCommitted()) {
             return List.of();
         }
-        List<EntryRun> taken = recent.covering(handedOutIndex + 1, commitIndex);
-        handedOutIndex = commitIndex;
+        List<EntryRun> taken = recent.covering(deliveredIndex + 1, commitIndex);
+        deliveredIndex = commitIndex;
         return taken;
     }
 
     /** Whether the entry at this index, and so all after it, is in memory. */
-    boolean holds(long index) {
-        return recent.holds(index);
+    boolean isCached(long index) {
+        return recent.isCached(index);
     }
 
-    /** Entries from an index that is {@linkplain #holds held} up to another: see {@link RecentEntries#from}. */
-    List<EntryRun> from(long index, long toIndex, long maxBytes) {
-        return recent.from(index, toIndex, maxBytes);
+    /** Entries from an index that is {@linkplain #isCached held} up to another: see {@link RecentEntries#cachedRuns}. */
+    List<EntryRun> cachedRuns(long index, long toIndex, long maxBytes) {
+        return recent.cachedRuns(index, toIndex, maxBytes);
     }
 }

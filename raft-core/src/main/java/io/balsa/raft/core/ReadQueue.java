@@ -19,13 +19,13 @@ final class ReadQueue {
      * @param reader this server or a follower
      * @param id the reader's id for the read
      */
-    record Waiting(NodeId reader, long id, long round, long index) {}
+    record Read(NodeId reader, long id, long round, long index) {}
 
     private static final int MAX_FROM_FOLLOWERS = 1 << 16;
 
     private final RaftCore core;
-    private final List<Waiting> arrived = new ArrayList<>();
-    private final Deque<Waiting> inRound = new ArrayDeque<>();
+    private final List<Read> newReads = new ArrayList<>();
+    private final Deque<Read> inRound = new ArrayDeque<>();
 
     ReadQueue(RaftCore core) {
         this.core = core;
@@ -33,8 +33,8 @@ final class ReadQueue {
 
     /** Drops a follower's read if the queue is full; the follower retries. The runtime bounds local reads. */
     void add(NodeId reader, long id) {
-        if (reader.equals(core.self()) || arrived.size() + inRound.size() < MAX_FROM_FOLLOWERS) {
-            arrived.add(new Waiting(reader, id, 0, 0));
+        if (reader.equals(core.self()) || newReads.size() + inRound.size() < MAX_FROM_FOLLOWERS) {
+            newReads.add(new Read(reader, id, 0, 0));
         }
     }
 
@@ -44,23 +44,23 @@ final class ReadQueue {
      * @return whether there are any, so that the round is needed
      */
     boolean startRound(long round) {
-        if (arrived.isEmpty()) {
+        if (newReads.isEmpty()) {
             return false;
         }
-        for (Waiting read : arrived) {
-            inRound.add(new Waiting(read.reader, read.id, round, core.commitIndex()));
+        for (Read read : newReads) {
+            inRound.add(new Read(read.reader, read.id, round, core.commitIndex()));
         }
-        arrived.clear();
+        newReads.clear();
         return true;
     }
 
-    boolean isInRound() {
+    boolean awaitsConfirmation() {
         return !inRound.isEmpty();
     }
 
     /** Takes the reads whose round, or a later one, a quorum has acknowledged. */
-    List<Waiting> takeConfirmed(long confirmedRound) {
-        List<Waiting> confirmed = new ArrayList<>();
+    List<Read> takeConfirmed(long confirmedRound) {
+        List<Read> confirmed = new ArrayList<>();
         while (!inRound.isEmpty() && inRound.peek().round <= confirmedRound) {
             confirmed.add(inRound.remove());
         }
@@ -69,13 +69,13 @@ final class ReadQueue {
 
     /** Fails the local reads when the leader steps down. Followers fail their own when the leader changes. */
     void failAll() {
-        arrived.addAll(inRound);
-        for (Waiting read : arrived) {
+        newReads.addAll(inRound);
+        for (Read read : newReads) {
             if (read.reader.equals(core.self())) {
                 core.emit(new Notice.ReadFailed(read.id, Notice.Refusal.NOT_LEADER));
             }
         }
-        arrived.clear();
+        newReads.clear();
         inRound.clear();
     }
 }

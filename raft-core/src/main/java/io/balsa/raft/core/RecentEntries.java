@@ -71,18 +71,18 @@ final class RecentEntries {
     }
 
     /** Whether the entry at this index, and so every later one, is cached. */
-    boolean holds(long index) {
+    boolean isCached(long index) {
         return !isEmpty()
                 && index >= runs.get(head).firstIndex()
                 && index <= runs.get(runs.size() - 1).lastIndex();
     }
 
     /**
-     * Returns the entries from {@code index}, which must be {@linkplain #holds cached}, to {@code toIndex}, limited to
+     * Returns the entries from {@code index}, which must be {@linkplain #isCached cached}, to {@code toIndex}, limited to
      * {@code maxBytes} as by {@link #fit}.
      */
-    List<EntryRun> from(long index, long toIndex, long maxBytes) {
-        assert holds(index) : index + " is not held";
+    List<EntryRun> cachedRuns(long index, long toIndex, long maxBytes) {
+        assert isCached(index) : index + " is not held";
         EntryRun newest = runs.get(runs.size() - 1);
         if (newest.firstIndex() == index && newest.lastIndex() <= toIndex) {
             return List.of(newest);

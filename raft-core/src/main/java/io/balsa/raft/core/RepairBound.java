@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairBound {
 
-    private record Asked(long id, long nanos) {}
+    private record Request(long id, long nanos) {}
 
     private final RaftCore core;
     private final RaftLog log;
-    private @Nullable Asked asked;
+    private @Nullable Request request;
     private @Nullable LogPosition bound;
 
     RepairBound(RaftCore core) {
@@ -31,19 +31,19 @@ final class RepairBound {
      * Asks the leader for its last position, at most once per election timeout: a leader that runs an older release
      * does not know the request, and logs each one that it drops.
      */
-    void ask(NodeId leader) {
-        Asked last = asked;
+    void sendRequest(NodeId leader) {
+        Request last = request;
         boolean due =
                 last == null || core.nowNanos() - last.nanos >= core.settings().electionTimeoutNanos();
         if (due && bound == null && log.isLossUnbounded()) {
             long id = last == null ? core.random().nextLong() : last.id;
-            asked = new Asked(id, core.nowNanos());
+            request = new Request(id, core.nowNanos());
             core.send(new RepairRequest(core.currentTerm(), core.self(), leader, id));
         }
     }
 
     void onReply(RepairReply reply) {
-        if (bound == null && asked != null && asked.id == reply.id()) {
+        if (bound == null && request != null && request.id == reply.id()) {
             bound = new LogPosition(reply.lastIndex(), reply.term());
             finishIfReached();
         }

@@ -45,37 +45,37 @@ final class Replicator {
         Membership membership = log.membership();
         for (Member member : membership.members().values()) {
             if (!member.id().equals(core.self())) {
-                Progress follower = followers.computeIfAbsent(member.id(), this::newcomer);
+                Progress follower = followers.computeIfAbsent(member.id(), this::newProgress);
                 (follower.isLeaving() ? readmit(follower) : follower).compareStoreWith(member.storeId());
             }
         }
         for (Progress follower : followers.values()) {
             if (!membership.contains(follower.id()) && !follower.isLeaving()) {
-                follower.leave();
+                follower.markRemoved();
             }
         }
     }
 
     /** A removed node may have deleted its store, so nothing that it acknowledged counts when it is added again. */
     private Progress readmit(Progress former) {
-        Progress follower = newcomer(former.id());
-        follower.replace(former, latestRound);
+        Progress follower = newProgress(former.id());
+        follower.rememberFormerStore(former, latestRound);
         followers.put(former.id(), follower);
         return follower;
     }
 
-    private Progress newcomer(NodeId id) {
+    private Progress newProgress(NodeId id) {
         return new Progress(id, log.lastIndex() + 1, core.nowNanos(), core.settings());
     }
 
     /** Gives removed followers two more election timeouts to learn that their removal is committed. */
     void onMembershipCommitted() {
-        long leave = core.nowNanos() + 2 * core.settings().electionTimeoutNanos();
-        followers.values().forEach(follower -> follower.leaveAt(leave));
+        long stopNanos = core.nowNanos() + 2 * core.settings().electionTimeoutNanos();
+        followers.values().forEach(follower -> follower.stopReplicatingAt(stopNanos));
     }
 
     /** Records the heartbeat round that is being sent. */
-    void roundBegins(long round) {
+    void onRoundStarted(long round) {
         latestRound = round;
     }
 
@@ -108,7 +108,7 @@ final class Replicator {
      */
     long lastHeardNanos(NodeId id) {
         Progress follower = followers.get(id);
-        return follower == null ? core.nowNanos() - Long.MAX_VALUE / 4 : follower.lastCountedNanos();
+        return follower == null ? core.nowNanos() - Long.MAX_VALUE / 4 : follower.lastQuorumContactNanos();
     }
 
     /** The follower, or null if it is unknown or has lost its store. */
@@ -138,18 +138,20 @@ final class Replicator {
             follower.becomeSnapshot(snapshot.orElseThrow(), core.nowNanos());
         } else if (next > log.lastIndex()) {
             send(follower, List.of());
-        } else if (log.holds(next)) {
+        } else if (log.isCached(next)) {
             send(
                     follower,
-                    log.from(
-                            next, follower.lastWithin(window()), core.settings().maxBatchBytes()));
+                    log.cachedRuns(
+                            next,
+                            follower.lastIndexWithin(window()),
+                            core.settings().maxBatchBytes()));
         } else {
             follower.awaitLoad();
             core.outbox()
                     .load(new Load.Entries(
                             follower.id(),
                             next,
-                            Math.min(follower.lastWithin(window()), log.durableIndex()),
+                            Math.min(follower.lastIndexWithin(window()), log.durableIndex()),
                             core.settings().maxBatchBytes()));
         }
     }
@@ -167,8 +169,8 @@ final class Replicator {
         for (int i = 0; i < runs.size(); i++) {
             bytes += runs.get(i).sizeBytes();
         }
-        follower.sent(request.lastIndex(), bytes);
-        follower.exchanged(core.nowNanos());
+        follower.onSent(request.lastIndex(), bytes);
+        follower.onReplicationActivity(core.nowNanos());
     }
 
     /** Sends loaded entries, unless the follower needs other ones by now. */
@@ -185,14 +187,14 @@ final class Replicator {
             return;
         }
         long next = follower.nextIndex();
-        boolean wanted = input.runs().get(0).firstIndex() == next && next > log.baseIndex();
+        boolean needed = input.runs().get(0).firstIndex() == next && next > log.baseIndex();
         for (EntryRun run : input.runs()) {
-            wanted = wanted && log.contains(run.lastPosition());
+            needed = needed && log.contains(run.lastPosition());
         }
-        if (wanted && !follower.isPaused(window())) {
+        if (needed && !follower.isPaused(window())) {
             // The storage may return more than requested, and an oversized message would be dropped on every retry.
             int maxBytes = core.settings().maxBatchBytes();
-            send(follower, RecentEntries.fit(input.runs(), next, follower.lastWithin(window()), maxBytes));
+            send(follower, RecentEntries.fit(input.runs(), next, follower.lastIndexWithin(window()), maxBytes));
         }
     }
 
@@ -201,13 +203,13 @@ final class Replicator {
         if (follower == null || reply.matchIndex() > log.lastIndex()) {
             return;
         }
-        follower.exchanged(core.nowNanos());
-        follower.accepted(reply.matchIndex());
+        follower.onReplicationActivity(core.nowNanos());
+        follower.onAccepted(reply.matchIndex());
         if (follower.hasInstalled()
                 || (follower.mode() == Progress.Mode.SNAPSHOT && log.covers(follower.matchIndex()))) {
-            follower.leaveSnapshot();
+            follower.finishSnapshot();
         }
-        follower.observe(log.lastIndex(), core.nowNanos());
+        follower.updateCatchUp(log.lastIndex(), core.nowNanos());
     }
 
     /**
@@ -215,11 +217,12 @@ final class Replicator {
      * larger step: no entry above the hint's index, or with a later term than the hint's, can match.
      */
     void onRejected(AppendEntriesRejected reply) {
-        Progress follower = heard(reply.from());
-        if (follower != null && !(reply.lost() && follower.lost(reply.hint().index()))) {
-            LogPosition agreement =
+        Progress follower = recordContact(reply.from());
+        if (follower != null
+                && !(reply.lost() && follower.onEntriesLost(reply.hint().index()))) {
+            LogPosition possibleMatch =
                     log.lastPositionWithin(reply.hint().index(), reply.hint().term());
-            follower.rejected(reply.rejectedIndex(), agreement.index());
+            follower.onRejected(reply.rejectedIndex(), possibleMatch.index());
         }
     }
 
@@ -233,10 +236,11 @@ final class Replicator {
         if (follower == null) {
             return;
         }
-        follower.confirm(reply.round(), reply.boundNanos() >= core.settings().electionTimeoutNanos());
-        follower.observe(log.lastIndex(), core.nowNanos());
-        boolean longQuiet = core.nowNanos() - follower.lastExchangeNanos() >= core.heartbeatIntervalNanos();
-        if (longQuiet && follower.onReplicationIdle()) {
+        follower.confirm(
+                reply.round(), reply.leasePromiseNanos() >= core.settings().electionTimeoutNanos());
+        follower.updateCatchUp(log.lastIndex(), core.nowNanos());
+        boolean idle = core.nowNanos() - follower.lastReplicationNanos() >= core.heartbeatIntervalNanos();
+        if (idle && follower.onReplicationIdle()) {
             if (log.covers(follower.nextIndex() - 1)) {
                 send(follower, List.of());
             } else {
@@ -253,24 +257,24 @@ final class Replicator {
     }
 
     /** Records a reply and returns its sender's progress; null if the sender is unknown or the store is outdated. */
-    private @Nullable Progress recordReply(NodeId id, long storeId, long answeredRound) {
+    private @Nullable Progress recordReply(NodeId id, long storeId, long repliedRound) {
         Progress follower = followers.get(id);
-        if (follower == null || !follower.isFromCurrentStore(storeId, answeredRound)) {
+        if (follower == null || !follower.isFromCurrentStore(storeId, repliedRound)) {
             return null;
         }
-        long known = log.membership().storeOf(id);
-        if (follower.recordStore(storeId, known, latestRound)) {
-            core.emit(new Notice.StoreLost(id, known, storeId));
+        long recordedStore = log.membership().storeOf(id);
+        if (follower.recordStore(storeId, recordedStore, latestRound)) {
+            core.emit(new Notice.StoreLost(id, recordedStore, storeId));
         }
-        follower.heard(core.nowNanos());
+        follower.recordContact(core.nowNanos());
         return follower;
     }
 
     @Nullable
-    Progress heard(NodeId id) {
+    Progress recordContact(NodeId id) {
         Progress follower = followers.get(id);
         if (follower != null) {
-            follower.heard(core.nowNanos());
+            follower.recordContact(core.nowNanos());
         }
         return follower;
     }
@@ -279,7 +283,7 @@ final class Replicator {
      * Drops removed followers whose time is up, and reports followers that have fallen silent or are responding again.
      */
     void checkFollowers() {
-        followers.values().removeIf(follower -> follower.hasLeft(core.nowNanos()));
+        followers.values().removeIf(follower -> follower.isPastStopTime(core.nowNanos()));
         for (Progress follower : followers.values()) {
             long silence = core.nowNanos() - follower.lastHeardNanos();
             boolean silent = silence >= core.settings().options().silenceNanos();

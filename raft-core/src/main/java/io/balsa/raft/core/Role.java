@@ -58,7 +58,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     abstract void onTimePassed();
 
     /** Whether a leader was heard within the minimum election timeout (section 4.2.3). */
-    abstract boolean hearsLeader();
+    abstract boolean hasLiveLeader();
 
     /** Called once, when the server has taken this role. */
     void begin() {}
@@ -145,7 +145,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         boolean granted = request.term() >= core.currentTerm()
                 && request.last().isAtLeastAsUpToDateAs(log.last())
                 && !log.isUnderRepair()
-                && !hearsLeader()
+                && !hasLiveLeader()
                 && !core.candidacy().isBoundByLease();
         core.send(new PreVoteReply(
                 core.currentTerm(), core.self(), request.from(), request.term(), granted, removedAt(request.from())));
@@ -157,10 +157,12 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
      */
     @Override
     public void onRequestVote(RequestVote request) {
-        boolean free = core.votedFor().map(request.from()::equals).orElse(true);
+        boolean voteAvailable = core.votedFor().map(request.from()::equals).orElse(true);
         boolean bound = core.candidacy().isBoundByLease() && !request.transfer();
-        boolean granted =
-                free && !bound && !log.isUnderRepair() && request.last().isAtLeastAsUpToDateAs(log.last());
+        boolean granted = voteAvailable
+                && !bound
+                && !log.isUnderRepair()
+                && request.last().isAtLeastAsUpToDateAs(log.last());
         if (granted) {
             core.vote(request.from());
             onVoteGranted();
@@ -175,7 +177,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
      * still gets a reply that reports its removal, or it would campaign forever.
      */
     private boolean ignores(RequestVote request) {
-        boolean bound = (core.settings().checkQuorum() && hearsLeader())
+        boolean bound = (core.settings().checkQuorum() && hasLiveLeader())
                 || core.candidacy().isBoundByLease();
         boolean ignored = bound && !request.transfer();
         long removedAt = ignored ? removedAt(request.from()) : 0;
@@ -195,22 +197,22 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         if (message instanceof RequestVote request) {
             return ignores(request);
         }
-        boolean answers = message instanceof HeartbeatReply
+        boolean requiresMembership = message instanceof HeartbeatReply
                 || message instanceof AppendEntriesAccepted
                 || message instanceof AppendEntriesRejected
                 || message instanceof InstallSnapshotReply
                 || message instanceof RequestVoteReply
                 || message instanceof PreVoteReply
                 || message instanceof ReadRequest;
-        return answers
+        return requiresMembership
                 && !log.membership().contains(message.from())
                 && !log.membershipAsOf(log.commitIndex()).membership().contains(message.from());
     }
 
-    /** The index of the committed membership if it omits {@code asker}; otherwise 0. */
-    private long removedAt(NodeId asker) {
+    /** The index of the committed membership if it omits {@code sender}; otherwise 0. */
+    private long removedAt(NodeId sender) {
         MembershipHistory.Row committed = log.membershipAsOf(log.commitIndex());
-        return committed.membership().contains(asker) ? 0 : committed.index();
+        return committed.membership().contains(sender) ? 0 : committed.index();
     }
 
     /** Granting a vote resets the election timer, as a message from the leader does (figure 3.1). */

@@ -10,7 +10,7 @@ import java.util.Collection;
 final class SnapshotFeeder {
 
     /** The number of election timeouts without progress after which a follower stops holding back compaction. */
-    private static final int PATIENCE = 20;
+    private static final int MAX_STALL_TIMEOUTS = 20;
 
     private final RaftCore core;
     private final RaftLog log;
@@ -94,14 +94,14 @@ final class SnapshotFeeder {
     long compactableTo(Collection<Progress> followers, long index) {
         long to = index;
         long timeout = core.settings().electionTimeoutNanos();
-        long patience = PATIENCE * timeout;
+        long maxStallNanos = MAX_STALL_TIMEOUTS * timeout;
         for (Progress follower : followers) {
             SnapshotTransfer transfer = follower.transfer();
             boolean silent = core.nowNanos() - follower.lastHeardNanos() >= timeout;
             long floor = silent ? core.snapshots().urgentIndex() : 0;
-            if (transfer != null && core.nowNanos() - transfer.advancedNanos() < patience) {
+            if (transfer != null && core.nowNanos() - transfer.lastProgressNanos() < maxStallNanos) {
                 to = Math.min(to, Math.max(floor, transfer.snapshot().index()));
-            } else if (follower.isRejoining(core.log().lastIndex(), core.nowNanos(), patience)) {
+            } else if (follower.isCatchingUpAfterSnapshot(core.log().lastIndex(), core.nowNanos(), maxStallNanos)) {
                 to = Math.min(to, Math.max(floor, follower.matchIndex()));
             }
         }

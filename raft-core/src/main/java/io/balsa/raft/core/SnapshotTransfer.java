@@ -11,17 +11,17 @@ final class SnapshotTransfer {
 
     private final SnapshotInfo snapshot;
     private long offset; // the bytes that the follower has
-    private boolean asked;
+    private boolean offsetKnown;
     private boolean awaitsChunk; // the storage is reading the chunk
     private long dueNanos; // when to send the next chunk, or resend the last
-    private long advancedNanos;
-    private long earliestNanos; // the rate limit allows no chunk before this time
+    private long lastProgressNanos;
+    private long notBeforeNanos; // the rate limit allows no chunk before this time
 
     SnapshotTransfer(SnapshotInfo snapshot, long nowNanos) {
         this.snapshot = snapshot;
         this.dueNanos = nowNanos;
-        this.earliestNanos = nowNanos;
-        this.advancedNanos = nowNanos;
+        this.notBeforeNanos = nowNanos;
+        this.lastProgressNanos = nowNanos;
     }
 
     SnapshotInfo snapshot() {
@@ -35,7 +35,7 @@ final class SnapshotTransfer {
 
     /** The length of the next chunk; 0 until the follower has reported its offset. */
     int nextLength(int chunkBytes) {
-        return asked ? (int) Math.min(chunkBytes, snapshot.sizeBytes() - offset) : 0;
+        return offsetKnown ? (int) Math.min(chunkBytes, snapshot.sizeBytes() - offset) : 0;
     }
 
     boolean isDue(long nowNanos) {
@@ -52,8 +52,8 @@ final class SnapshotTransfer {
     }
 
     /** When the follower last made progress. */
-    long advancedNanos() {
-        return advancedNanos;
+    long lastProgressNanos() {
+        return lastProgressNanos;
     }
 
     void awaitChunk() {
@@ -61,9 +61,9 @@ final class SnapshotTransfer {
     }
 
     /** Schedules a retry of a chunk that could not be read. */
-    void chunkFailed(long againNanos) {
+    void chunkFailed(long retryNanos) {
         awaitsChunk = false;
-        dueNanos = againNanos;
+        dueNanos = retryNanos;
     }
 
     /** Discards a loaded chunk whose offset is outdated, without delaying the next one. */
@@ -76,22 +76,22 @@ final class SnapshotTransfer {
      *
      * @param costNanos the time that its bytes take at the rate limit
      */
-    void sent(long nowNanos, long costNanos, long lostAfterNanos) {
+    void sent(long nowNanos, long costNanos, long resendAfterNanos) {
         awaitsChunk = false;
-        earliestNanos = nowNanos + costNanos;
-        dueNanos = nowNanos + Math.max(costNanos, lostAfterNanos);
+        notBeforeNanos = nowNanos + costNanos;
+        dueNanos = nowNanos + Math.max(costNanos, resendAfterNanos);
     }
 
     /** Records how many bytes the follower reports having. */
     void received(long bytes, long nowNanos) {
         if (bytes > offset) {
-            advancedNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
-        boolean changed = !asked || bytes != offset; // false for a duplicate reply
-        asked = true;
+        boolean changed = !offsetKnown || bytes != offset; // false for a duplicate reply
+        offsetKnown = true;
         offset = Math.min(bytes, snapshot.sizeBytes());
         if (changed && offset < snapshot.sizeBytes()) {
-            dueNanos = earliestNanos;
+            dueNanos = notBeforeNanos;
         }
     }
 }

@@ -77,8 +77,8 @@ final class Snapshots {
     SnapshotWork takeWork(long number) {
         Optional<InstallSnapshot> received = chunk;
         chunk = Optional.empty();
-        Optional<SnapshotInfo> install = log.takeUninstalled(number);
-        long compactTo = log.takeUncompacted();
+        Optional<SnapshotInfo> install = log.takePendingInstall(number);
+        long compactTo = log.takePendingCompaction();
         return received.isEmpty() && install.isEmpty() && compactTo == 0
                 ? SnapshotWork.NONE
                 : new SnapshotWork(received, install, compactTo);

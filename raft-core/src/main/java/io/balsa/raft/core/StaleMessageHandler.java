@@ -86,7 +86,7 @@ final class StaleMessageHandler implements Message.Handler {
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
         if (core.role() == RaftRole.CANDIDATE && core.candidacy().isRemovedBy(reply.removedAt())) {
-            core.candidacy().removed();
+            core.candidacy().onRemoved();
         }
     }
 

@@ -18,13 +18,13 @@ final class StoreTracker {
     private final RaftCore core;
     private final RaftLog log;
     private final Leader leader;
-    private final long begunNanos;
+    private final long electedNanos;
 
     StoreTracker(RaftCore core, Leader leader) {
         this.core = core;
         this.log = core.log();
         this.leader = leader;
-        this.begunNanos = core.nowNanos();
+        this.electedNanos = core.nowNanos();
     }
 
     /** The membership with the voters' store ids filled in, as far as they are known. */
@@ -41,13 +41,13 @@ final class StoreTracker {
 
     /** Whether no change waits only for time to pass. */
     boolean isIdle() {
-        return hasWaited()
+        return hasWaitedForStoreIds()
                 || log.membership().voters().stream()
                         .allMatch(id -> log.membership().storeOf(id) != 0);
     }
 
-    private boolean hasWaited() {
-        return core.nowNanos() - begunNanos >= 2 * core.settings().electionTimeoutNanos();
+    private boolean hasWaitedForStoreIds() {
+        return core.nowNanos() - electedNanos >= 2 * core.settings().electionTimeoutNanos();
     }
 
     private long storeOf(NodeId id) {
@@ -76,12 +76,12 @@ final class StoreTracker {
             if (follower == null || !follower.hasLostStore()) {
                 continue;
             }
-            Membership renewed = ChangedMembership.with(membership, member.withStore(follower.storeId()));
+            Membership updated = ChangedMembership.with(membership, member.withStore(follower.storeId()));
             if (!membership.voters().contains(member.id())) {
-                return Optional.of(renewed);
+                return Optional.of(updated);
             }
             if (membership.voters().size() > 1) {
-                return Optional.of(withRole(renewed, member.id(), false));
+                return Optional.of(withRole(updated, member.id(), false));
             }
         }
         return Optional.empty();
@@ -116,13 +116,13 @@ final class StoreTracker {
             }
         }
         int voters = membership.voters().size();
-        int found = 0;
+        int learned = 0;
         for (NodeId id : unknown) {
-            found += storeOf(id) != 0 ? 1 : 0;
+            learned += storeOf(id) != 0 ? 1 : 0;
         }
         int known = voters - unknown.size();
-        boolean waited = hasWaited();
-        boolean due = found > 0 && (known + found == voters || (waited && known + found > voters / 2));
+        boolean waited = hasWaitedForStoreIds();
+        boolean due = learned > 0 && (known + learned == voters || (waited && known + learned > voters / 2));
         return due ? Optional.of(withKnownStores(membership)) : Optional.empty();
     }
 }

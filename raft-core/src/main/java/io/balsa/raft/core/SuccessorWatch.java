@@ -29,21 +29,21 @@ final class SuccessorWatch {
         }
         Optional<NodeId> leader = core.leader();
         if (leader.isPresent()) {
-            boolean own = leader.get().equals(core.self());
+            boolean reelected = leader.get().equals(core.self());
             for (Waiting waiter : waiting) {
                 core.emit(
-                        own
+                        reelected
                                 ? new Notice.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT)
                                 : new Notice.TransferDone(waiter.request, leader.get()));
             }
             waiting.clear();
         }
         waiting.removeIf(waiter -> {
-            boolean late = core.nowNanos() - waiter.deadlineNanos >= 0;
-            if (late) {
+            boolean timedOut = core.nowNanos() - waiter.deadlineNanos >= 0;
+            if (timedOut) {
                 core.emit(new Notice.ChangeRefused(waiter.request, ChangeRefusal.TRANSFER_TIMED_OUT));
             }
-            return late;
+            return timedOut;
         });
     }
 

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
 final class Transfer {
 
     /** A preferred voter that has not answered yet is awaited for an election timeout divided by this. */
-    private static final int PATIENCE_DIVISOR = 4;
+    private static final int PREFERRED_WAIT_DIVISOR = 4;
 
     /** A successor must confirm a round after {@code round}, and have the log up to {@code index}. */
-    private record Search(long request, Optional<NodeId> named, long round, long index, long beganNanos) {}
+    private record Search(long request, Optional<NodeId> target, long round, long index, long startNanos) {}
 
     private final RaftCore core;
     private final RaftLog log;
     private final Replicator replicator;
     private final Lease lease;
-    private final Candidates candidates;
+    private final SuccessorRanking ranking;
     private final SortedSet<NodeId> tried = new TreeSet<>(); // for the current request
     private @Nullable Search search;
     private @Nullable NodeId successor; // during the hand-over
     private long deadlineNanos; // of the current phase
-    private boolean asked;
+    private boolean timeoutNowSent;
     private long offers;
 
     Transfer(RaftCore core, Replicator replicator, Lease lease) {
@@ -41,14 +41,14 @@ final class Transfer {
         this.log = core.log();
         this.replicator = replicator;
         this.lease = lease;
-        candidates = new Candidates(core, replicator);
+        ranking = new SuccessorRanking(core, replicator);
     }
 
-    Candidates candidates() {
-        return candidates;
+    SuccessorRanking ranking() {
+        return ranking;
     }
 
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return search != null;
     }
 
@@ -58,8 +58,8 @@ final class Transfer {
     }
 
     /** Returns whether a search has begun, which needs a round of heartbeats. */
-    boolean onRequested(Input.TransferRequested input, boolean changing) {
-        Optional<ChangeRefusal> refusal = refusalOf(input, changing);
+    boolean onRequested(Input.TransferRequested input, boolean changeInProgress) {
+        Optional<ChangeRefusal> refusal = refusalOf(input, changeInProgress);
         if (refusal.isPresent()) {
             core.emit(new Notice.ChangeRefused(input.request(), refusal.get()));
             return false;
@@ -69,15 +69,15 @@ final class Transfer {
         return true;
     }
 
-    private Optional<ChangeRefusal> refusalOf(Input.TransferRequested input, boolean changing) {
+    private Optional<ChangeRefusal> refusalOf(Input.TransferRequested input, boolean changeInProgress) {
         if (search != null) {
             return Optional.of(ChangeRefusal.TRANSFER_IN_PROGRESS);
         }
-        if (changing) {
+        if (changeInProgress) {
             return Optional.of(ChangeRefusal.CHANGE_IN_PROGRESS);
         }
         if (input.target().isEmpty()) {
-            return candidates.ranked().isEmpty() ? Optional.of(ChangeRefusal.NO_SUCCESSOR) : Optional.empty();
+            return ranking.ranked().isEmpty() ? Optional.of(ChangeRefusal.NO_SUCCESSOR) : Optional.empty();
         }
         NodeId target = input.target().get();
         if (target.equals(core.self())) {
@@ -89,8 +89,8 @@ final class Transfer {
         return log.membership().voters().contains(target) ? Optional.empty() : Optional.of(ChangeRefusal.NOT_A_VOTER);
     }
 
-    private void beginSearch(long request, Optional<NodeId> named) {
-        search = new Search(request, named, core.heartbeatRound(), log.lastIndex(), core.nowNanos());
+    private void beginSearch(long request, Optional<NodeId> target) {
+        search = new Search(request, target, core.heartbeatRound(), log.lastIndex(), core.nowNanos());
         successor = null;
         deadlineNanos = core.nowNanos() + core.settings().electionTimeoutNanos();
     }
@@ -99,49 +99,51 @@ final class Transfer {
      * Advances the transfer. TimeoutNow is sent once the successor has the whole log, and resent with each heartbeat.
      */
     void advance(boolean heartbeat) {
-        if (search != null && successor != null && candidates.readiness(successor) == Readiness.UNABLE) {
+        if (search != null && successor != null && ranking.readiness(successor) == Readiness.UNABLE) {
             failHandOver(search, ChangeRefusal.NO_SUCCESSOR);
         }
         if (search != null && successor == null) {
             find(search).ifPresent(this::beginHandOver);
         }
-        if (successor != null && (!asked || heartbeat) && replicator.matchIndex(successor) == log.lastIndex()) {
-            ask(successor);
-            asked = true;
+        if (successor != null
+                && (!timeoutNowSent || heartbeat)
+                && replicator.matchIndex(successor) == log.lastIndex()) {
+            sendTimeoutNow(successor);
+            timeoutNowSent = true;
         }
     }
 
     private Optional<NodeId> find(Search current) {
-        if (current.named.isPresent()) {
-            return current.named.filter(id -> qualifies(id, current) && candidates.readiness(id) == Readiness.READY);
+        if (current.target.isPresent()) {
+            return current.target.filter(id -> qualifies(id, current) && ranking.readiness(id) == Readiness.READY);
         }
         List<NodeId> untried = untried();
-        boolean patient =
-                core.nowNanos() - current.beganNanos < core.settings().electionTimeoutNanos() / PATIENCE_DIVISOR;
+        boolean awaitsPreferred =
+                core.nowNanos() - current.startNanos < core.settings().electionTimeoutNanos() / PREFERRED_WAIT_DIVISOR;
         return untried.stream()
                 .filter(id -> qualifies(id, current))
                 .findFirst()
-                .filter(id -> !patient || candidates.preference().compare(id, untried.get(0)) == 0);
+                .filter(id -> !awaitsPreferred || ranking.preference().compare(id, untried.get(0)) == 0);
     }
 
     private List<NodeId> untried() {
-        return candidates.ranked().stream().filter(id -> !tried.contains(id)).toList();
+        return ranking.ranked().stream().filter(id -> !tried.contains(id)).toList();
     }
 
     private boolean qualifies(NodeId id, Search current) {
         return replicator.confirmedRound(id) > current.round
                 && replicator.matchIndex(id) >= current.index
-                && candidates.readiness(id).canServe();
+                && ranking.readiness(id).canServe();
     }
 
     private void beginHandOver(NodeId id) {
         successor = id;
         tried.add(id);
-        asked = false;
+        timeoutNowSent = false;
         deadlineNanos = core.nowNanos() + core.settings().electionTimeoutNanos();
     }
 
-    private void ask(NodeId target) {
+    private void sendTimeoutNow(NodeId target) {
         lease.revoke();
         core.send(new TimeoutNow(core.currentTerm(), core.self(), target));
     }
@@ -158,19 +160,19 @@ final class Transfer {
     }
 
     private void failHandOver(Search failed, ChangeRefusal reason) {
-        if (failed.named.isEmpty() && !untried().isEmpty()) {
-            beginSearch(failed.request, failed.named);
+        if (failed.target.isEmpty() && !untried().isEmpty()) {
+            beginSearch(failed.request, failed.target);
         } else {
             refuse(failed, reason);
         }
     }
 
     private ChangeRefusal whyNotFound(Search failed) {
-        if (failed.named.isEmpty()) {
+        if (failed.target.isEmpty()) {
             return ChangeRefusal.NO_SUCCESSOR;
         }
-        NodeId target = failed.named.get();
-        return switch (candidates.readiness(target)) {
+        NodeId target = failed.target.get();
+        return switch (ranking.readiness(target)) {
             case DRAINING, UNABLE -> ChangeRefusal.NO_SUCCESSOR;
             case BEHIND -> ChangeRefusal.LAGS;
             case READY ->
@@ -200,28 +202,28 @@ final class Transfer {
      * ones are asked in turn, because an older release does not report its own full disk. If there is none, this node goes on
      * serving reads.
      */
-    void offer() {
-        if (!core.disk().isFull() || isUnderWay()) {
+    void offerIfDiskFull() {
+        if (!core.disk().isFull() || isInProgress()) {
             return;
         }
         List<NodeId> complete = withWholeLog();
         List<NodeId> eligible = complete.stream()
-                .filter(id -> candidates.readiness(id).canServe())
-                .filter(id -> candidates.readiness(id) == candidates.readiness(complete.get(0)))
+                .filter(id -> ranking.readiness(id).canServe())
+                .filter(id -> ranking.readiness(id) == ranking.readiness(complete.get(0)))
                 .sorted()
                 .toList();
         if (!eligible.isEmpty()) {
-            ask(eligible.get((int) (offers++ % eligible.size())));
+            sendTimeoutNow(eligible.get((int) (offers++ % eligible.size())));
         }
     }
 
     /** This node has lost its vote and steps down in any case, so even a voter that is not ready is better than none. */
     void transferAfterRemoval() {
-        withWholeLog().stream().findFirst().ifPresent(this::ask);
+        withWholeLog().stream().findFirst().ifPresent(this::sendTimeoutNow);
     }
 
     private List<NodeId> withWholeLog() {
-        return candidates.ranked().stream()
+        return ranking.ranked().stream()
                 .filter(id -> replicator.matchIndex(id) == log.lastIndex())
                 .toList();
     }

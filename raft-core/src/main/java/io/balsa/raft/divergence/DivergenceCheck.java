@@ -40,22 +40,22 @@ public final class DivergenceCheck {
     }
 
     /** A server that was found to have diverged. */
-    private static final class Suspect {
+    private static final class DivergedServer {
         private long differsAt;
         private @Nullable HashSpan span;
         private boolean isLocated;
 
-        Suspect(long differsAt) {
+        DivergedServer(long differsAt) {
             this.differsAt = differsAt;
         }
     }
 
     private final int interval;
     private Membership membership;
-    private final NavigableMap<Long, Reports> open = new TreeMap<>();
-    private final NavigableMap<NodeId, Suspect> suspects = new TreeMap<>();
+    private final NavigableMap<Long, Reports> recentReports = new TreeMap<>();
+    private final NavigableMap<NodeId, DivergedServer> divergedServers = new TreeMap<>();
     private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
-    private final NavigableMap<NodeId, Long> renewedAt = new TreeMap<>(); // older reports are of a replaced state
+    private final NavigableMap<NodeId, Long> replacedAt = new TreeMap<>(); // older reports are of a replaced state
     private final SortedSet<NodeId> unknown = new TreeSet<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
@@ -71,14 +71,14 @@ public final class DivergenceCheck {
     /** Sets the membership that judges later reports, and forgets removed members. */
     public void membership(Membership next) {
         membership = Objects.requireNonNull(next, "next");
-        SortedSet<NodeId> gone = new TreeSet<>(equalUpTo.keySet());
-        gone.addAll(suspects.keySet());
-        gone.addAll(unknown);
-        open.values().forEach(reports -> gone.addAll(reports.hashes.keySet()));
-        gone.addAll(renewedAt.keySet());
-        gone.removeIf(next::contains);
-        gone.forEach(this::forget);
-        gone.forEach(renewedAt::remove);
+        SortedSet<NodeId> removed = new TreeSet<>(equalUpTo.keySet());
+        removed.addAll(divergedServers.keySet());
+        removed.addAll(unknown);
+        recentReports.values().forEach(reports -> removed.addAll(reports.hashes.keySet()));
+        removed.addAll(replacedAt.keySet());
+        removed.removeIf(next::contains);
+        removed.forEach(this::forget);
+        removed.forEach(replacedAt::remove);
     }
 
     /**
@@ -97,50 +97,50 @@ public final class DivergenceCheck {
             return Optional.empty();
         }
         unknown.remove(server);
-        if (checkpoint <= Math.max(discardedUpTo, renewedAt.getOrDefault(server, 0L))) {
+        if (checkpoint <= Math.max(discardedUpTo, replacedAt.getOrDefault(server, 0L))) {
             return Optional.empty();
         }
-        Reports reports = open.computeIfAbsent(checkpoint, at -> new Reports());
+        Reports reports = recentReports.computeIfAbsent(checkpoint, at -> new Reports());
         Long before = reports.hashes.put(server, hash.getAsLong());
         if (before != null && before == hash.getAsLong()) {
             return Optional.empty();
         }
-        if (open.size() > MAX_OPEN) {
-            discardedUpTo = open.pollFirstEntry().getKey();
+        if (recentReports.size() > MAX_OPEN) {
+            discardedUpTo = recentReports.pollFirstEntry().getKey();
         }
-        return checkpoint <= discardedUpTo ? Optional.empty() : judge(checkpoint, reports);
+        return checkpoint <= discardedUpTo ? Optional.empty() : decide(checkpoint, reports);
     }
 
-    private Optional<Verdict> judge(long checkpoint, Reports reports) {
+    private Optional<Verdict> decide(long checkpoint, Reports reports) {
         Long quorumHash = hashOfQuorum(reports.hashes);
         if (quorumHash == null) {
             boolean enough = isQuorum(reports.hashes.keySet());
             return enough ? Optional.of(new Verdict.Undecidable(checkpoint, reports.hashes)) : Optional.empty();
         }
         SortedSet<NodeId> majority = new TreeSet<>();
-        SortedSet<NodeId> named = new TreeSet<>();
+        SortedSet<NodeId> newlyDiverged = new TreeSet<>();
         reports.hashes.forEach((server, hash) -> {
             if (hash.equals(quorumHash)) {
                 majority.add(server);
                 agrees(server, checkpoint);
             } else if (differs(server, checkpoint)) {
-                named.add(server);
+                newlyDiverged.add(server);
             }
         });
         boolean newlyDecided = !reports.isDecided;
         reports.isDecided = true;
         agreedUpTo = Math.max(agreedUpTo, checkpoint);
-        if (!named.isEmpty()) {
-            return Optional.of(new Verdict.Diverged(checkpoint, named, majority));
+        if (!newlyDiverged.isEmpty()) {
+            return Optional.of(new Verdict.Diverged(checkpoint, newlyDiverged, majority));
         }
         return newlyDecided ? Optional.of(new Verdict.Agreed(checkpoint)) : Optional.empty();
     }
 
     private void agrees(NodeId server, long checkpoint) {
         equalUpTo.merge(server, checkpoint, Math::max);
-        Suspect named = suspects.get(server);
-        if (named != null && named.differsAt < checkpoint) {
-            suspects.remove(server); // its state was replaced: a difference never heals by itself
+        DivergedServer diverged = divergedServers.get(server);
+        if (diverged != null && diverged.differsAt < checkpoint) {
+            divergedServers.remove(server); // its state was replaced: a difference never heals by itself
         }
     }
 
@@ -149,12 +149,12 @@ public final class DivergenceCheck {
         if (equalUpTo(server) >= checkpoint) {
             return false; // a late report from before its state was replaced
         }
-        Suspect named = suspects.get(server);
-        if (named == null) {
-            suspects.put(server, new Suspect(checkpoint));
+        DivergedServer diverged = divergedServers.get(server);
+        if (diverged == null) {
+            divergedServers.put(server, new DivergedServer(checkpoint));
             return true;
         }
-        named.differsAt = Math.min(named.differsAt, checkpoint);
+        diverged.differsAt = Math.min(diverged.differsAt, checkpoint);
         return false;
     }
 
@@ -185,34 +185,35 @@ public final class DivergenceCheck {
      *     agreed with the quorum at the checkpoint where it diverged
      */
     public List<FirstDifference> onSpan(NodeId server, HashSpan span) {
-        Suspect named = suspects.get(server);
-        if (named != null) {
-            named.span = span;
-        } else if (!suspects.isEmpty()) {
+        DivergedServer diverged = divergedServers.get(server);
+        if (diverged != null) {
+            diverged.span = span;
+        } else if (!divergedServers.isEmpty()) {
             referenceServer = server;
             reference = span;
         }
         List<FirstDifference> found = new ArrayList<>();
-        suspects.forEach((other, open) -> locate(other, open).ifPresent(found::add));
-        if (suspects.values().stream().allMatch(open -> open.isLocated)) {
+        divergedServers.forEach((other, state) -> locate(other, state).ifPresent(found::add));
+        if (divergedServers.values().stream().allMatch(state -> state.isLocated)) {
             referenceServer = null;
             reference = null;
         }
         return found;
     }
 
-    private Optional<FirstDifference> locate(NodeId server, Suspect named) {
-        HashSpan theirs = named.span;
-        HashSpan ours = reference;
-        if (theirs == null || ours == null || referenceServer == null || named.isLocated) {
+    private Optional<FirstDifference> locate(NodeId server, DivergedServer diverged) {
+        HashSpan divergedSpan = diverged.span;
+        HashSpan referenceSpan = reference;
+        if (divergedSpan == null || referenceSpan == null || referenceServer == null || diverged.isLocated) {
             return Optional.empty();
         }
-        if (equalUpTo(referenceServer) < named.differsAt) {
+        if (equalUpTo(referenceServer) < diverged.differsAt) {
             return Optional.empty(); // the reference is not verified up to that checkpoint
         }
-        named.isLocated = true;
-        named.span = null;
-        return ours.firstDifference(theirs, equalUpTo(server), named.differsAt)
+        diverged.isLocated = true;
+        diverged.span = null;
+        return referenceSpan
+                .firstDifference(divergedSpan, equalUpTo(server), diverged.differsAt)
                 .map(indexes -> new FirstDifference(server, indexes));
     }
 
@@ -226,7 +227,7 @@ public final class DivergenceCheck {
      */
     public void forget(NodeId server) {
         reset(server);
-        renewedAt.put(server, open.isEmpty() ? discardedUpTo : open.lastKey());
+        replacedAt.put(server, recentReports.isEmpty() ? discardedUpTo : recentReports.lastKey());
     }
 
     /**
@@ -234,11 +235,11 @@ public final class DivergenceCheck {
      * immediately, so the caller must filter out those of the old state.
      */
     public void reset(NodeId server) {
-        renewedAt.remove(server);
-        suspects.remove(server);
+        replacedAt.remove(server);
+        divergedServers.remove(server);
         equalUpTo.remove(server);
         unknown.remove(server);
-        open.values().forEach(reports -> reports.hashes.remove(server));
+        recentReports.values().forEach(reports -> reports.hashes.remove(server));
         if (server.equals(referenceServer)) {
             referenceServer = null;
             reference = null;
@@ -247,7 +248,7 @@ public final class DivergenceCheck {
 
     /** The servers that diverged, and have neither agreed again nor been forgotten since. */
     public SortedSet<NodeId> diverged() {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(suspects.keySet()));
+        return Collections.unmodifiableSortedSet(new TreeSet<>(divergedServers.keySet()));
     }
 
     /** The servers whose last report had no hash. */

@@ -150,8 +150,8 @@ public final class HashWindow {
         long first = lastIndex - count + 1;
         long[] hashes = new long[count];
         int slot = slotOf(first);
-        int untilTheEnd = Math.min(count, ring.length - slot);
-        LongBuffer.wrap(hashes).put(ring, slot, untilTheEnd).put(ring, 0, count - untilTheEnd);
+        int beforeWrap = Math.min(count, ring.length - slot);
+        LongBuffer.wrap(hashes).put(ring, slot, beforeWrap).put(ring, 0, count - beforeWrap);
         return HashSpan.owning(first, hashes);
     }
 

@@ -8,10 +8,10 @@ import io.balsa.raft.cluster.NodeId;
  * @param round the heartbeat's round, or {@link #STALE_TERM}. Rounds restart in each term, so echoing one from an
  *     earlier term could falsely confirm a read
  * @param storeId the sender's store id; 0 if unknown
- * @param boundNanos the lease promise (section 6.4.1): how long after receiving the heartbeat the sender withholds its
+ * @param leasePromiseNanos the lease promise (section 6.4.1): how long after receiving the heartbeat the sender withholds its
  *     vote, even across a restart; 0 for no promise
  */
-public record HeartbeatReply(long term, NodeId from, NodeId to, long round, long storeId, long boundNanos)
+public record HeartbeatReply(long term, NodeId from, NodeId to, long round, long storeId, long leasePromiseNanos)
         implements Message {
 
     /** The round of a reply that rejects the heartbeat's term. */

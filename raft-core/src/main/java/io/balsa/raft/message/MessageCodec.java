@@ -302,7 +302,7 @@ public final class MessageCodec {
             done(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
                     .putLong(reply.round())
                     .putLong(reply.storeId())
-                    .putLong(reply.boundNanos()));
+                    .putLong(reply.leasePromiseNanos()));
         }
 
         @Override

@@ -194,6 +194,6 @@ class CoreBoundsTest {
         assertThat(appended.stream().filter(run -> run.get() != null).count())
                 .as("runs in memory, of which %d bytes are counted", recent.bytes())
                 .isLessThanOrEqualTo(2);
-        assertThat(recent.holds(1)).isFalse();
+        assertThat(recent.isCached(1)).isFalse();
     }
 }

@@ -26,7 +26,7 @@ class ProgressTest {
 
     private static Progress replicating(long matchIndex) {
         Progress follower = probing(matchIndex + 1);
-        follower.accepted(matchIndex);
+        follower.onAccepted(matchIndex);
         return follower;
     }
 
@@ -35,7 +35,7 @@ class ProgressTest {
     void probesWithOneMessage() {
         Progress follower = probing(5);
 
-        follower.sent(7, 10);
+        follower.onSent(7, 10);
 
         assertThat(follower.isPaused(WINDOW)).isTrue();
         assertThat(follower.nextIndex()).isEqualTo(5);
@@ -45,9 +45,9 @@ class ProgressTest {
     @DisplayName("switches to pipelining when a probe is accepted")
     void replicatesWhenAccepted() {
         Progress follower = probing(5);
-        follower.sent(7, 10);
+        follower.onSent(7, 10);
 
-        follower.accepted(7);
+        follower.onAccepted(7);
 
         assertThat(follower.mode()).isEqualTo(Progress.Mode.REPLICATE);
         assertThat(follower.nextIndex()).isEqualTo(8);
@@ -59,13 +59,13 @@ class ProgressTest {
     void pausesAtTheMessageLimit() {
         Progress follower = replicating(4);
 
-        follower.sent(5, 10);
+        follower.onSent(5, 10);
         boolean withOne = follower.isPaused(WINDOW);
-        follower.sent(6, 10);
+        follower.onSent(6, 10);
 
         assertThat(withOne).isFalse();
         assertThat(follower.isPaused(WINDOW)).isTrue();
-        follower.accepted(5);
+        follower.onAccepted(5);
         assertThat(follower.isPaused(WINDOW)).isFalse();
     }
 
@@ -74,7 +74,7 @@ class ProgressTest {
     void pausesAtTheByteLimit() {
         Progress follower = replicating(4);
 
-        follower.sent(5, 100);
+        follower.onSent(5, 100);
 
         assertThat(follower.isPaused(WINDOW)).isTrue();
     }
@@ -83,9 +83,9 @@ class ProgressTest {
     @DisplayName("probes from the hinted index after a rejection")
     void probesAgain() {
         Progress follower = replicating(4);
-        follower.sent(9, 10);
+        follower.onSent(9, 10);
 
-        boolean news = follower.rejected(9, 6);
+        boolean news = follower.onRejected(9, 6);
 
         assertThat(news).isTrue();
         assertThat(follower.mode()).isEqualTo(Progress.Mode.PROBE);
@@ -98,10 +98,10 @@ class ProgressTest {
     void goesBackWithinBounds() {
         Progress above = probing(9);
         Progress below = replicating(4);
-        below.sent(9, 10);
+        below.onSent(9, 10);
 
-        above.rejected(8, 20);
-        below.rejected(9, 1);
+        above.onRejected(8, 20);
+        below.onRejected(9, 1);
 
         assertThat(above.nextIndex()).isEqualTo(8);
         assertThat(below.nextIndex()).isEqualTo(5);
@@ -113,8 +113,8 @@ class ProgressTest {
         Progress probing = probing(9);
         Progress replicating = replicating(4);
 
-        assertThat(probing.rejected(5, 1)).isFalse();
-        assertThat(replicating.rejected(4, 1)).isFalse();
+        assertThat(probing.onRejected(5, 1)).isFalse();
+        assertThat(replicating.onRejected(4, 1)).isFalse();
         assertThat(replicating.mode()).isEqualTo(Progress.Mode.REPLICATE);
     }
 
@@ -122,10 +122,10 @@ class ProgressTest {
     @DisplayName("reports a stall only while entries are in flight")
     void stalls() {
         Progress follower = replicating(4);
-        follower.sent(5, 10);
+        follower.onSent(5, 10);
 
         boolean unanswered = follower.onReplicationIdle();
-        follower.accepted(5);
+        follower.onAccepted(5);
 
         assertThat(unanswered).isTrue();
         assertThat(follower.onReplicationIdle()).isFalse();
@@ -151,8 +151,8 @@ class ProgressTest {
 
         follower.becomeSnapshot(SNAPSHOT, 0);
         boolean paused = follower.isPaused(WINDOW);
-        follower.accepted(8);
-        follower.leaveSnapshot();
+        follower.onAccepted(8);
+        follower.finishSnapshot();
 
         assertThat(paused).isTrue();
         assertThat(follower.mode()).isEqualTo(Progress.Mode.PROBE);

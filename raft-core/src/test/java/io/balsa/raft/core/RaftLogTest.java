@@ -90,8 +90,9 @@ class RaftLogTest {
         for (LogEntry entry : model) {
             assertThat(log.termAt(entry.index())).isEqualTo(entry.term());
             assertThat(disk.entry(entry.index())).isEqualTo(entry);
-            if (log.holds(entry.index())) {
-                EntryRun first = log.from(entry.index(), log.lastIndex(), 1).get(0);
+            if (log.isCached(entry.index())) {
+                EntryRun first =
+                        log.cachedRuns(entry.index(), log.lastIndex(), 1).get(0);
                 assertThat(first.entry(entry.index())).isEqualTo(entry);
             }
         }

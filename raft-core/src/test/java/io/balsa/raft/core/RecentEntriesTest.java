@@ -50,10 +50,10 @@ class RecentEntriesTest {
         List<EntryRun> tail =
                 model.stream().filter(run -> run.lastIndex() >= index).toList();
         assertThat(recent.bytes()).isEqualTo(bytes(model));
-        assertThat(recent.holds(model.get(0).firstIndex() - 1)).isFalse();
+        assertThat(recent.isCached(model.get(0).firstIndex() - 1)).isFalse();
         assertThat(recent.covering(1, index))
                 .isEqualTo(
                         model.stream().filter(run -> run.firstIndex() <= index).toList());
-        assertThat(recent.from(index, index + 1, 400)).isEqualTo(RecentEntries.fit(tail, index, index + 1, 400));
+        assertThat(recent.cachedRuns(index, index + 1, 400)).isEqualTo(RecentEntries.fit(tail, index, index + 1, 400));
     }
 }

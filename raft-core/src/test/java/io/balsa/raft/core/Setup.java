@@ -140,7 +140,7 @@ public final class Setup {
 
     /** Enables leases of this length. */
     public Setup leases(long nanos) {
-        return options(nanos, options.longestSyncNanos(), options.silenceNanos(), options.catchUpNanos());
+        return options(nanos, options.maxSyncNanos(), options.silenceNanos(), options.catchUpNanos());
     }
 
     /** How long a write may wait for the disk. */
@@ -150,12 +150,12 @@ public final class Setup {
 
     /** After how long a silent peer is reported. */
     public Setup silence(long nanos) {
-        return options(options.leaseNanos(), options.longestSyncNanos(), nanos, options.catchUpNanos());
+        return options(options.leaseNanos(), options.maxSyncNanos(), nanos, options.catchUpNanos());
     }
 
     /** How long a new voter may take to catch up. */
     public Setup catchUp(long nanos) {
-        return options(options.leaseNanos(), options.longestSyncNanos(), options.silenceNanos(), nanos);
+        return options(options.leaseNanos(), options.maxSyncNanos(), options.silenceNanos(), nanos);
     }
 
     private Setup options(long lease, long longestSync, long silence, long catchUp) {
@@ -174,7 +174,7 @@ public final class Setup {
     public Setup snapshots(long trailingEntries, int chunkBytes, long bytesPerSecond) {
         options = new CoreOptions(
                 options.leaseNanos(),
-                options.longestSyncNanos(),
+                options.maxSyncNanos(),
                 options.silenceNanos(),
                 options.catchUpNanos(),
                 trailingEntries,

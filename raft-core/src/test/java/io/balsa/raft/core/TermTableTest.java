@@ -83,7 +83,7 @@ class TermTableTest {
             for (int i = 0; i < 100; i++) {
                 if (all.size() > durable && random.nextInt(5) == 0) {
                     int keep = (int) durable + random.nextInt(all.size() - (int) durable);
-                    if (recent.holds(keep + 1L)) {
+                    if (recent.isCached(keep + 1L)) {
                         all.subList(keep, all.size()).clear();
                         recent.truncateFrom(keep + 1L);
                     }
@@ -109,15 +109,15 @@ class TermTableTest {
 
     private static void check(RecentEntries recent, List<String> all, long durable) {
         long lowest = 1;
-        while (lowest <= all.size() && !recent.holds(lowest)) {
+        while (lowest <= all.size() && !recent.isCached(lowest)) {
             lowest++;
         }
         assertThat(lowest).as("holds what is not durable").isLessThanOrEqualTo(durable + 1);
-        assertThat(recent.holds(all.size() + 1L)).isFalse();
+        assertThat(recent.isCached(all.size() + 1L)).isFalse();
         if (lowest > all.size()) {
             return;
         }
-        List<EntryRun> runs = recent.from(lowest, all.size(), Long.MAX_VALUE);
+        List<EntryRun> runs = recent.cachedRuns(lowest, all.size(), Long.MAX_VALUE);
         assertThat(runs.stream().mapToLong(EntryRun::sizeBytes).sum()).isEqualTo(recent.bytes());
         assertThat(recent.bytes() <= 300 || runs.get(0).lastIndex() > durable)
                 .as("holds no more than it must")

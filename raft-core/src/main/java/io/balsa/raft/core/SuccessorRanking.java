@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What a leader knows about its followers as possible successors. */
-final class Candidates {
+final class SuccessorRanking {
 
     private record Report(long round, Readiness readiness) {}
 
@@ -16,7 +16,7 @@ final class Candidates {
     private final Replicator replicator;
     private final SortedMap<NodeId, Report> notReady = new TreeMap<>(); // each holds until a later round is confirmed
 
-    Candidates(RaftCore core, Replicator replicator) {
+    SuccessorRanking(RaftCore core, Replicator replicator) {
         this.core = core;
         this.log = core.log();
         this.replicator = replicator;
@@ -24,11 +24,12 @@ final class Candidates {
 
     /** The follower's reply to this heartbeat round says that it is not ready. */
     void onNotReady(NodeId id, long round, Readiness readiness) {
-        notReady.merge(id, new Report(round, readiness), (known, next) -> next.round >= known.round ? next : known);
+        notReady.merge(
+                id, new Report(round, readiness), (previous, next) -> next.round >= previous.round ? next : previous);
         notReady.keySet().removeIf(peer -> replicator.follower(peer) == null);
     }
 
-    void onGone(NodeId id) {
+    void onDead(NodeId id) {
         onNotReady(id, replicator.confirmedRound(id), Readiness.UNABLE);
     }
 
