@@ -2,34 +2,24 @@ package io.balsa.raft.testkit.conformance;
 
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
  * A disk on which a retried sync of a file or the directory succeeds without making anything durable. Linux behaves
  * like this, because it marks a page clean after a failed write. Not thread-safe.
  */
-final class FailedSyncDisk implements Disk {
+final class FailedSyncDisk extends SyncFilterDisk {
 
-    private static final String DIRECTORY = ".";
-
-    private final Disk disk;
     private final Set<String> unsound = new HashSet<>();
 
     FailedSyncDisk(Disk disk) {
-        this.disk = disk;
+        super(disk);
     }
 
-    private interface Sync {
-        void run() throws IOException;
-    }
-
-    private void sync(String name, Sync sync) throws IOException {
+    @Override
+    void sync(String name, Sync sync) throws IOException {
         if (unsound.contains(name)) {
             return;
         }
@@ -42,110 +32,19 @@ final class FailedSyncDisk implements Disk {
     }
 
     @Override
-    public void createDirectory() throws IOException {
-        disk.createDirectory();
-    }
-
-    @Override
-    public Optional<Closeable> lock(String name) throws IOException {
-        return disk.lock(name);
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return disk.list();
-    }
-
-    @Override
     public DiskFile create(String name) throws IOException {
-        DiskFile created = disk.create(name);
+        DiskFile created = super.create(name);
         unsound.remove(name);
-        return new Handle(name, created);
-    }
-
-    @Override
-    public DiskFile open(String name) throws IOException {
-        return new Handle(name, disk.open(name));
-    }
-
-    @Override
-    public Optional<Object> fileKey(String name) throws IOException {
-        return disk.fileKey(name);
-    }
-
-    @Override
-    public boolean isFull(IOException failure) {
-        return disk.isFull(failure);
+        return created;
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        disk.rename(from, to);
+        super.rename(from, to);
         if (unsound.remove(from)) {
             unsound.add(to);
         } else {
             unsound.remove(to);
-        }
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        disk.delete(name);
-    }
-
-    @Override
-    public void syncDirectory() throws IOException {
-        sync(DIRECTORY, disk::syncDirectory);
-    }
-
-    @Override
-    public String toString() {
-        return disk.toString();
-    }
-
-    private final class Handle implements DiskFile {
-
-        private final String name;
-        private final DiskFile file;
-
-        Handle(String name, DiskFile file) {
-            this.name = name;
-            this.file = file;
-        }
-
-        @Override
-        public int read(ByteBuffer into, long position) throws IOException {
-            return file.read(into, position);
-        }
-
-        @Override
-        public int write(ByteBuffer from, long position) throws IOException {
-            return file.write(from, position);
-        }
-
-        @Override
-        public void preallocate(long size) throws IOException {
-            file.preallocate(size);
-        }
-
-        @Override
-        public void force() throws IOException {
-            sync(name, file::force);
-        }
-
-        @Override
-        public void truncate(long size) throws IOException {
-            file.truncate(size);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }
