@@ -108,7 +108,7 @@ final class HostEndpoints {
             if (!host.isUp()) {
                 end(Ending.Kind.NOT_SENT);
             } else if (host.isPaused()) {
-                world.in(host.frozenUntilNanos() - world.nowNanos(), () -> arrive(batch));
+                world.in(host.pausedUntilNanos() - world.nowNanos(), () -> arrive(batch));
             } else if (links.fails()) {
                 end(Ending.Kind.BUSY);
             } else {

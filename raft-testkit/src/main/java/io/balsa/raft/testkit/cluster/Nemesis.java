@@ -130,7 +130,7 @@ final class Nemesis {
             }
             case FIGURE_8 -> beginFigureEight();
             case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, scheduled.durationNanos()));
-            case PAUSE -> victim.freeze(scheduled.durationNanos());
+            case PAUSE -> victim.pause(scheduled.durationNanos());
             case STALL -> {
                 victim.stall(scheduled.durationNanos());
                 if (victim.leads()
@@ -175,7 +175,7 @@ final class Nemesis {
         isolate(leader, SECOND / 3);
         world.in(SECOND / 3, () -> {
             if (!ended && leader.isUp()) {
-                leader.freeze(nanos);
+                leader.pause(nanos);
                 huntUntilNanos = world.nowNanos() + nanos;
                 relaysUntilNanos = relays ? huntUntilNanos : 0;
             }
@@ -274,7 +274,7 @@ final class Nemesis {
     void onLeaseGranted(SimulatedServer leader) {
         if (!ended && plan.faults().contains(Fault.PAUSE) && leasePauses.chance(0.03)) {
             world.log("nemesis", () -> "pauses " + leader + " during a lease read");
-            leader.freeze(leasePauses.between(SECOND / 2, 3 * SECOND));
+            leader.pause(leasePauses.between(SECOND / 2, 3 * SECOND));
         }
     }
 
@@ -356,8 +356,8 @@ final class Nemesis {
             case SYNC_FAILURE -> victim.diskFaults().failSync();
             case IO_ERROR -> victim.diskFaults().failAfter(1 + chance.nextInt(12));
             case DISK_FULL -> {
-                victim.fill(chance.nextInt(500));
-                world.in(scheduled.durationNanos(), victim::clear);
+                victim.limitDiskSpace(chance.nextInt(500));
+                world.in(scheduled.durationNanos(), victim::restoreDiskSpace);
             }
             case BIT_ROT -> supervisor.rot(victim, chance);
             case WIPE -> supervisor.wipe(victim, chance.nextBoolean());

@@ -4,12 +4,8 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.plan.Trait;
-import io.balsa.raft.testkit.workload.IndexedSnapshot;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** A simulated server's database across incarnations: injects its faults and reports its contents to the oracles. */
@@ -17,18 +13,18 @@ final class ServerDatabase {
 
     private static final List<SimulatedDatabase.Step> STEPS = List.of(SimulatedDatabase.Step.values());
 
+    final SimulatedDatabase contents;
+
     private final SimulatedServer server;
     private final SimulatedServer.Setup setup;
     private final Draws draws;
-    private final SimulatedDatabase database;
     private Optional<SimulatedDatabase.Connection> connection = Optional.empty();
-    private boolean rebuilds;
 
     ServerDatabase(SimulatedServer server, SimulatedServer.Setup setup) {
         this.server = server;
         this.setup = setup;
         draws = Draws.stream(setup.plan().seed(), "database of " + server.id());
-        database = new SimulatedDatabase(draws);
+        contents = new SimulatedDatabase(draws);
     }
 
     /** Draws the faults of the next incarnation's database and file sets. */
@@ -42,32 +38,23 @@ final class ServerDatabase {
         if (!setup.plan().has(Trait.DURABLE)) {
             return;
         }
-        rebuilds = draws.chance(0.07);
+        if (draws.chance(0.07)) {
+            contents.requestRebuild();
+        }
         if (draws.chance(0.07)) {
             setup.world().log(server, () -> "loses its database");
-            delete();
+            contents.delete();
         }
         if (draws.chance(0.4)) {
             server.diskFaults().cutPowerAt(STEPS.get(draws.nextInt(STEPS.size())));
         }
     }
 
-    /** Whether this start is the one with {@code rebuildState()}. */
-    boolean takeRebuildRequest() {
-        boolean requested = rebuilds;
-        rebuilds = false;
-        return requested;
-    }
-
-    void delete() {
-        database.truncate(0);
-    }
-
     /** Empty unless the plan has a durable state machine. */
     Optional<SimulatedDatabase.Connection> connect(StateMachine machine) {
         if (setup.plan().has(Trait.DURABLE)) {
             check();
-            connection = Optional.of(database.connect(machine, this::onStep));
+            connection = Optional.of(contents.connect(machine, this::onStep));
         }
         return connection;
     }
@@ -76,11 +63,9 @@ final class ServerDatabase {
         connection.ifPresent(open -> open.requireIdle("returns results from"));
     }
 
-    /** Even a process crash may lose transactions, because a database may buffer them. */
     void crash() {
-        if (database.size() > 0 && draws.chance(0.4)) {
-            int lost = (int) draws.logUniform(1, database.size());
-            database.truncate(database.size() - lost);
+        int lost = contents.crash();
+        if (lost > 0) {
             setup.world().log(server, () -> "loses the last " + lost + " transactions of its database");
             setup.coverage().count(Counter.DATABASE_TAILS_LOST);
         }
@@ -104,13 +89,6 @@ final class ServerDatabase {
     }
 
     private void check() {
-        Map<Long, byte[]> records = database.records();
-        if (!records.isEmpty()) {
-            try {
-                setup.watcher().onDatabaseRead(server, records, IndexedSnapshot.readIndex(database.data()));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        contents.inspect((records, index) -> setup.watcher().onDatabaseRead(server, records, index));
     }
 }

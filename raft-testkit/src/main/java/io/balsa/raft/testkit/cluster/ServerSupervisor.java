@@ -98,7 +98,7 @@ final class ServerSupervisor {
         for (SimulatedServer server : servers) {
             server.diskFaults().endFaults();
             server.diskFaults().failReception(false);
-            server.clear();
+            server.restoreDiskSpace();
             server.thaw();
         }
     }
@@ -157,7 +157,7 @@ final class ServerSupervisor {
     /** Handles a power cut in the middle of a disk operation. */
     void onPowerCut() {
         for (SimulatedServer server : servers) {
-            if (server.hasLostPower()) {
+            if (server.diskFaults().hasLostPower()) {
                 boolean isCounted = counters.isBetweenWrites(server.id()); // when the process is gone
                 boolean between = server.diskFaults().wentBetweenWrites() && !isCounted;
                 coverage.count(Counter.CRASHES_BETWEEN_WRITES, between ? 1 : 0);
@@ -182,7 +182,7 @@ final class ServerSupervisor {
         world.in(SECOND / 10, () -> {
             if (victim.hasFailed()) {
                 victim.diskFaults().endFaults();
-                victim.clear();
+                victim.restoreDiskSpace();
                 crash(victim, CrashModes.any(draws));
             }
         });
@@ -196,7 +196,7 @@ final class ServerSupervisor {
      */
     void rot(SimulatedServer victim, Draws chance) {
         victim.diskFaults().endFaults();
-        victim.clear();
+        victim.restoreDiskSpace();
         close(victim);
         integrity.onDataLost(victim);
         victim.rot(chance);
@@ -242,7 +242,7 @@ final class ServerSupervisor {
         if (refusal.isPresent() && refusal.get().hasDiskFault()) {
             world.log(server, () -> "cannot start: " + refusal.get().reason());
             server.diskFaults().endFaults();
-            server.clear();
+            server.restoreDiskSpace();
             crash(server, CrashModes.any(draws));
             return;
         }

@@ -30,9 +30,9 @@ import io.balsa.raft.testkit.world.ServerClock;
 import io.balsa.raft.testkit.world.ServerDisk;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
+import io.balsa.raft.testkit.world.SimulatedProcess;
 import io.balsa.raft.testkit.world.World;
 import io.balsa.raft.testkit.world.WorldScheduler;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated server: the real node and file storage on a simulated disk, across crashes and restarts. */
-final class SimulatedServer {
+final class SimulatedServer extends SimulatedProcess {
 
     /**
      * A failed start.
@@ -81,23 +81,17 @@ final class SimulatedServer {
     private final Setup setup;
     private final int number;
     private final NodeId id;
-    private final ServerDisk diskFaults;
-    private final ServerClock clock;
     private final Draws draws;
     private final ServerDatabase database;
-    private SimulatedDisk disk;
     private Membership initialMembership; // passed at every start, whatever the disk holds
     private @Nullable NodeRuntime node;
-    private @Nullable WorldScheduler agents;
     private @Nullable StateMachine machine;
     private @Nullable FileStorage files;
     private LogPosition newestSnapshot = LogPosition.ZERO;
-    private long frozenUntilNanos;
     private long stallNanos;
     private long syncStallNanos;
     private long stalledUntilNanos;
     private boolean failed;
-    private boolean full;
     private boolean syncing;
     private boolean starting;
     private boolean closing;
@@ -107,17 +101,22 @@ final class SimulatedServer {
 
     /** A server with an empty disk, not started. */
     SimulatedServer(Setup setup, int number) {
+        this(setup, new NodeId(number), Draws.stream(setup.plan.seed(), "server " + new NodeId(number)));
+    }
+
+    private SimulatedServer(Setup setup, NodeId id, Draws draws) {
+        super(
+                setup.world,
+                new ServerClock(setup.world, draws, 0, setup.plan.driftPpm()),
+                new ServerDisk(Draws.stream(setup.plan.seed(), "disk of " + id)),
+                "disk of " + id);
         this.setup = setup;
-        this.number = number;
-        id = new NodeId(number);
-        diskFaults = new ServerDisk(Draws.stream(setup.plan.seed(), "disk of " + id));
-        disk = new SimulatedDisk("disk of " + id, diskFaults);
+        this.id = id;
+        this.draws = draws;
+        number = (int) id.value();
         initialMembership = setup.plan.initialMembership().contains(id)
                 ? setup.plan.initialMembership()
                 : seedsAmong(setup.plan.initialMembership());
-        draws = Draws.stream(setup.plan.seed(), "server " + id);
-        int drift = setup.plan.driftPpm();
-        clock = new ServerClock(setup.world, draws.between(0, 1L << 40), (int) draws.between(-drift, drift));
         database = new ServerDatabase(this, setup);
     }
 
@@ -128,11 +127,6 @@ final class SimulatedServer {
 
     NodeId id() {
         return id;
-    }
-
-    /** Whether it joins the cluster rather than bootstrapping it. */
-    boolean joins() {
-        return !initialMembership.contains(id);
     }
 
     /** The time on its own clock. */
@@ -163,8 +157,8 @@ final class SimulatedServer {
      */
     void wipe(boolean joins, Membership seedMembers) {
         disks++;
-        database.delete();
-        disk = new SimulatedDisk("disk " + disks + " of " + id, diskFaults);
+        database.contents.delete();
+        replaceDisk("disk " + disks + " of " + id);
         storeId = 0;
         newestSnapshot = LogPosition.ZERO;
         boolean bootstraps = !joins && setup.plan.initialMembership().contains(id);
@@ -182,7 +176,7 @@ final class SimulatedServer {
     /** Corrupts durable data on its disk. */
     void rot(Draws chance) {
         setup.watcher.onCorrupted(this);
-        disk.rotWritten(chance);
+        disk().rotWritten(chance);
     }
 
     /** The end of the last snapshot that it took or received. */
@@ -197,17 +191,18 @@ final class SimulatedServer {
     /** One of this running server's snapshots as a single message; empty if it is gone or corrupt. */
     Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
         try {
-            return diskFaults.withoutFaults(() -> Objects.requireNonNull(files)
-                    .openSnapshot(last)
-                    .map(source -> {
-                        try (source) {
-                            ByteBuffer bytes =
-                                    ByteBuffer.allocate((int) source.info().sizeBytes());
-                            source.read(0, bytes);
-                            return new InstallSnapshot(
-                                    term(), id, follower, source.info(), 0, SnapshotBytes.of(bytes.flip()));
-                        }
-                    }));
+            return diskFaults()
+                    .withoutFaults(() -> Objects.requireNonNull(files)
+                            .openSnapshot(last)
+                            .map(source -> {
+                                try (source) {
+                                    ByteBuffer bytes = ByteBuffer.allocate(
+                                            (int) source.info().sizeBytes());
+                                    source.read(0, bytes);
+                                    return new InstallSnapshot(
+                                            term(), id, follower, source.info(), 0, SnapshotBytes.of(bytes.flip()));
+                                }
+                            }));
         } catch (StorageException e) {
             return Optional.empty();
         }
@@ -215,20 +210,6 @@ final class SimulatedServer {
 
     ServerDatabase database() {
         return database;
-    }
-
-    /** One disk operation on behalf of the database, which any armed fault may hit. */
-    void touchDisk() {
-        try {
-            disk.list();
-        } catch (IOException e) {
-            throw new StorageException("the database failed", e);
-        }
-    }
-
-    /** Its disk faults. */
-    ServerDisk diskFaults() {
-        return diskFaults;
     }
 
     /** The node, while the process runs and has not failed. */
@@ -249,7 +230,7 @@ final class SimulatedServer {
 
     /** Whether its process has paused since then. */
     boolean hasPausedSince(long nanos) {
-        return frozenUntilNanos > nanos;
+        return pausedUntilNanos() > nanos;
     }
 
     /** The state machine of the current incarnation. */
@@ -267,19 +248,14 @@ final class SimulatedServer {
         return node != null;
     }
 
-    /** Whether its machine has no power, so that it is about to crash. */
-    boolean hasLostPower() {
-        return diskFaults.hasLostPower();
-    }
-
     /** Whether an injected disk fault justifies a start that fails with this cause. */
     private boolean mayRefuse(Throwable cause) {
-        return diskFaults.hasHit() || lacksSpace(cause);
+        return diskFaults().hasHit() || lacksSpace(cause);
     }
 
     private boolean lacksSpace(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
-            if (full && NO_SPACE.equals(reason.getMessage())) {
+            if (isDiskFull() && NO_SPACE.equals(reason.getMessage())) {
                 return true;
             }
         }
@@ -300,8 +276,8 @@ final class SimulatedServer {
         failed = false;
         incarnations++;
         Draws chance = Draws.stream(setup.plan.seed(), "life " + incarnations + " of " + id);
-        WorldScheduler scheduler = new WorldScheduler(setup.world, new OwnHost());
-        FileStorage storage = FileStorage.builder(disk)
+        WorldScheduler scheduler = startAgents();
+        FileStorage storage = FileStorage.builder(disk())
                 .segmentBytes(setup.plan.sizes().segmentBytes())
                 .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUBBED_BYTES : 0)
                 .build();
@@ -317,10 +293,12 @@ final class SimulatedServer {
                 Runnable::run,
                 new EventEmitter(id),
                 new NodeParts.Options(
-                        true, Map.of(), InvalidCommands.validators(setup.plan, number), database.takeRebuildRequest()));
+                        true,
+                        Map.of(),
+                        InvalidCommands.validators(setup.plan, number),
+                        database.contents.takeRebuildRequest()));
         NodeRuntime started =
                 new NodeRuntime(parts, new Seams(clock, chance, scheduler, new ServerProbe(this, setup.watcher)));
-        agents = scheduler;
         files = storage;
         node = started;
         machine = fresh;
@@ -342,7 +320,7 @@ final class SimulatedServer {
 
     private StateMachine host(StateMachine fresh) {
         Optional<SimulatedCheckpoints> checkpoints = setup.plan.has(Trait.FILE_SNAPSHOTS)
-                ? Optional.of(new SimulatedCheckpoints(disk, () -> full, setup.coverage))
+                ? Optional.of(new SimulatedCheckpoints(disk(), this::isDiskFull, setup.coverage))
                 : Optional.empty();
         HostedMachine hosted = new HostedMachine(
                 fresh, () -> setup.watcher.onCaptured(this), database.connect(fresh), checkpoints, setup.coverage);
@@ -359,10 +337,10 @@ final class SimulatedServer {
     /** Ends the process at once, and the machine with it if the mode says so. */
     void crash(SimulatedDisk.Crash mode) {
         kill();
-        disk.crash(mode, draws);
+        disk().crash(mode, draws);
         database.crash();
         if (setup.plan.has(Trait.FILE_SNAPSHOTS)
-                && diskFaults.withoutFaults(() -> SimulatedCheckpoints.hasFilesInOldFormat(disk))) {
+                && diskFaults().withoutFaults(() -> SimulatedCheckpoints.hasFilesInOldFormat(disk()))) {
             throw new Violation("P5", this + " stores a file set under storage format 1");
         }
     }
@@ -384,7 +362,7 @@ final class SimulatedServer {
 
     /** A node catches whatever its storage throws on close, but a power cut must still crash the machine. */
     private void requirePower() {
-        if (hasLostPower()) {
+        if (diskFaults().hasLostPower()) {
             throw new SimulatedDisk.PowerCut(0);
         }
     }
@@ -421,28 +399,18 @@ final class SimulatedServer {
     }
 
     private void kill() {
-        diskFaults.restarted();
-        WorldScheduler running = agents;
-        if (running != null) {
-            running.kill();
-        }
+        killAgents();
+        endPause();
         setup.network.disconnect(number);
         if (node != null) {
             setup.watcher.onGone(this);
         }
         node = null;
-        agents = null;
         machine = null;
-        frozenUntilNanos = 0;
         stallNanos = 0;
         syncStallNanos = 0;
         stalledUntilNanos = 0;
         failed = false;
-    }
-
-    /** Pauses the process for at least this long, like a garbage collection. */
-    void freeze(long nanos) {
-        frozenUntilNanos = Math.max(frozenUntilNanos, setup.world.nowNanos() + nanos);
     }
 
     /** Stalls the next disk access for the given time, or the next sync, during which other events run. */
@@ -454,27 +422,11 @@ final class SimulatedServer {
         }
     }
 
-    /** Limits the free disk space. */
-    void fill(long freeBytes) {
-        full = true;
-        disk.capacity(disk.usedBytes() + freeBytes);
-    }
-
-    /** Lifts the limit on disk space. */
-    void clear() {
-        full = false;
-        disk.capacity(Long.MAX_VALUE);
-    }
-
     /** Resumes a paused process. */
     void thaw() {
-        frozenUntilNanos = 0;
         stallNanos = 0;
         syncStallNanos = 0;
-        WorldScheduler running = agents;
-        if (running != null) {
-            running.resume();
-        }
+        endPause();
     }
 
     @Override
@@ -482,39 +434,26 @@ final class SimulatedServer {
         return "server " + number;
     }
 
-    private final class OwnHost implements WorldScheduler.Host {
+    /** Draws the length of a duty cycle. Agents that use the disk take longer. */
+    @Override
+    public long cycleNanos(Agent agent) {
+        return switch (agent.name()) {
+            case "log" -> stalled() + (draws.between(32_000, 64_000) << draws.nextInt(8));
+            case "snapshot" -> draws.between(32_000, 64_000) << draws.nextInt(12);
+            case "load" -> draws.between(16_000, 32_000) << draws.nextInt(8);
+            default -> draws.between(1_000, 20_000);
+        };
+    }
 
-        /** Draws the length of a duty cycle. Agents that use the disk take longer. */
-        @Override
-        public long cycleNanos(Agent agent) {
-            return switch (agent.name()) {
-                case "log" -> stalled() + (draws.between(32_000, 64_000) << draws.nextInt(8));
-                case "snapshot" -> draws.between(32_000, 64_000) << draws.nextInt(12);
-                case "load" -> draws.between(16_000, 32_000) << draws.nextInt(8);
-                default -> draws.between(1_000, 20_000);
-            };
-        }
+    private long stalled() {
+        long nanos = stallNanos;
+        stallNanos = 0;
+        stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
+        return nanos;
+    }
 
-        private long stalled() {
-            long nanos = stallNanos;
-            stallNanos = 0;
-            stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
-            return nanos;
-        }
-
-        @Override
-        public long frozenUntilNanos() {
-            return frozenUntilNanos;
-        }
-
-        @Override
-        public long worldNanos(long nanos) {
-            return clock.worldNanos(nanos);
-        }
-
-        @Override
-        public void onLate(Agent agent, long nanos) {
-            setup.watcher.onLate(SimulatedServer.this, agent, nanos);
-        }
+    @Override
+    public void onLate(Agent agent, long nanos) {
+        setup.watcher.onLate(this, agent, nanos);
     }
 }

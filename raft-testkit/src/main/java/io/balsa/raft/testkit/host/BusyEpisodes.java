@@ -154,8 +154,8 @@ final class BusyEpisodes {
     private void injectFault(SimulatedHost host, SimulatedGroup group) {
         switch (draws.nextInt(17)) {
             case 0 -> host.crash();
-            case 1, 2 -> host.faults.cutPowerAfter((int) draws.logUniform(1, 60));
-            case 3 -> host.faults.failSync();
+            case 1, 2 -> host.diskFaults().cutPowerAfter((int) draws.logUniform(1, 60));
+            case 3 -> host.diskFaults().failSync();
             case 4 -> host.pause(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
             case 5 -> cluster.links.cut(host, cluster.pick(cluster.hosts));
             case 6 -> cluster.hosts.forEach(peer -> cluster.links.cut(host, peer));
@@ -167,7 +167,7 @@ final class BusyEpisodes {
             }
             case 11 -> host.delayConsensus(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
             case 12 -> cluster.links.limit(host, draws.logUniform(4 << 10, 64 << 10));
-            case 13 -> host.faults.cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
+            case 13 -> host.diskFaults().cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
             case 14 -> host.replica(group).ifPresent(SimulatedReplica::replaceListener);
             case 15 -> host.replica(group).ifPresent(BusyEpisodes::raiseLevel);
             default -> {

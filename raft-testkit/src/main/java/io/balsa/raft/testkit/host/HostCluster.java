@@ -131,7 +131,7 @@ final class HostCluster {
     long endFaults() {
         clients.endEpisode();
         long lateNanos = Math.max(links.heal(), clientLinks.heal());
-        hosts.forEach(host -> host.faults.endFaults());
+        hosts.forEach(host -> host.diskFaults().endFaults());
         hosts.forEach(SimulatedHost::repair);
         return lateNanos;
     }

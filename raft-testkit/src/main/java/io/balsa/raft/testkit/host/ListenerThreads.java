@@ -41,7 +41,7 @@ final class ListenerThreads implements Executor {
         World world = host.cluster.world;
         world.in(nanos, () -> {
             if (host.isPaused()) {
-                runIn(host.frozenUntilNanos() - world.nowNanos(), call);
+                runIn(host.pausedUntilNanos() - world.nowNanos(), call);
             } else if (waiting.remove(call)) {
                 call.run();
             }

@@ -99,7 +99,7 @@ final class ReplicaEpisodes {
         group.oracle.expectTombstone(host.member.id());
         while (host.runtime().groups().contains(group.id)) {
             cluster.world.log(host, () -> "deletes " + group);
-            host.faults.cutPowerAfter(draws.nextBoolean() ? (int) draws.logUniform(1, 16) : 0);
+            host.diskFaults().cutPowerAfter(draws.nextBoolean() ? (int) draws.logUniform(1, 16) : 0);
             CompletableFuture<Void> deletion = how.apply(host.runtime(), group.id);
             cluster.await("G3", "a deletion", PATIENCE, () -> deletion.isDone() || !host.isUp());
             if (host.isUp()) {

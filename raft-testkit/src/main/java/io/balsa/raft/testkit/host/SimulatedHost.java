@@ -21,9 +21,8 @@ import io.balsa.raft.testkit.world.ServerClock;
 import io.balsa.raft.testkit.world.ServerDisk;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
-import io.balsa.raft.testkit.world.WorldScheduler;
+import io.balsa.raft.testkit.world.SimulatedProcess;
 import io.balsa.raft.transport.Transport;
-import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +33,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A real {@link HostRuntime} with its shared log on a simulated disk, across crashes and restarts. */
-final class SimulatedHost implements WorldScheduler.Host {
+final class SimulatedHost extends SimulatedProcess {
 
     static final String CLUSTER = "simulated";
 
@@ -48,10 +47,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     final HostCluster cluster;
     final int number;
     final Member member;
-    final ServerDisk faults;
     private final Draws draws;
-    private SimulatedDisk disk;
-    private final ServerClock clock;
     private final HostParts.Limits limits;
     private final boolean scrubs;
     private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
@@ -60,25 +56,26 @@ final class SimulatedHost implements WorldScheduler.Host {
     private final SortedMap<Integer, ReplicaDatabase> databases = new TreeMap<>();
     private final Set<Long> deletedStores = new TreeSet<>();
 
-    private WorldScheduler threads;
     private ListenerThreads listeners;
     private @Nullable HostRuntime runtime;
-    private long pausedUntilNanos;
     private long backlogUntilNanos;
     private boolean starting;
-    private boolean full;
     private int crashes;
 
     SimulatedHost(HostCluster cluster, int number) {
+        this(cluster, number, Draws.stream(cluster.plan.seed(), "host " + number));
+    }
+
+    private SimulatedHost(HostCluster cluster, int number, Draws draws) {
+        super(
+                cluster.world,
+                new ServerClock(cluster.world, draws, -(1L << 40), cluster.plan.driftPpm()),
+                new ServerDisk(draws),
+                "disk of host " + number);
         this.cluster = cluster;
         this.number = number;
         member = Member.of(number, SimulatedNetwork.address(number, 0));
-        draws = Draws.stream(cluster.plan.seed(), "host " + number);
-        faults = new ServerDisk(draws);
-        disk = new SimulatedDisk("disk of host " + number, faults);
-        int drift = cluster.plan.driftPpm();
-        clock = new ServerClock(
-                cluster.world, draws.between(-(1L << 40), 1L << 40), (int) draws.between(-drift, drift));
+        this.draws = draws;
         int dedicated = draws.nextInt(8);
         int crowd = draws.nextInt(6); // of at most five groups
         limits = new HostParts.Limits(
@@ -90,7 +87,6 @@ final class SimulatedHost implements WorldScheduler.Host {
                 group -> group == dedicated,
                 1 + draws.nextInt(2));
         scrubs = draws.nextBoolean();
-        threads = new WorldScheduler(cluster.world, this);
         listeners = new ListenerThreads(this, draws);
     }
 
@@ -114,7 +110,7 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     void start() {
         cluster.world.log(this, () -> "starts");
-        HostStorage storage = SharedFileStorage.builder(disk)
+        HostStorage storage = SharedFileStorage.builder(disk())
                 .segmentBytes(SEGMENT_BYTES)
                 .maxLiveBytes(MAX_LIVE_BYTES)
                 .scrubBytesPerSecond(scrubs ? SCRUBBED_BYTES_PER_SECOND : 0)
@@ -128,7 +124,7 @@ final class SimulatedHost implements WorldScheduler.Host {
                 this::build,
                 this::deleteData,
                 limits);
-        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), threads));
+        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), startAgents()));
         var unused = runtime.terminated()
                 .whenComplete(
                         (done, cause) -> Optional.ofNullable(cause).ifPresent(failure -> onFailure(this, failure)));
@@ -152,10 +148,9 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     /** Ends this host's faults, and restarts it or its stopped replicas. */
     void repair() {
-        faults.endFaults();
-        full = false;
-        disk.capacity(Long.MAX_VALUE);
-        cluster.pass(Math.max(pausedUntilNanos, backlogUntilNanos) - cluster.world.nowNanos());
+        diskFaults().endFaults();
+        restoreDiskSpace();
+        cluster.pass(Math.max(pausedUntilNanos(), backlogUntilNanos) - cluster.world.nowNanos());
         if (!isUp()) {
             start();
         }
@@ -174,18 +169,15 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     /** The host is down, and loses its disk with the application's data. */
     void replaceDisk() {
-        disk = new SimulatedDisk("disk of host " + number, faults);
+        replaceDisk("disk of host " + number);
         dataByGroup.clear();
         databases.clear();
     }
 
-    SimulatedDisk disk() {
-        return disk;
-    }
-
-    void pause(long nanos) {
+    @Override
+    public void pause(long nanos) {
         cluster.world.log(this, () -> "pauses for " + nanos / 1e9 + " s");
-        pausedUntilNanos = Math.max(pausedUntilNanos, cluster.world.nowNanos() + nanos);
+        super.pause(nanos);
         cluster.hosts.forEach(peer -> cluster.network.clog(SimulatedNetwork.link(peer.number, number), nanos));
     }
 
@@ -200,7 +192,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     }
 
     boolean isPaused() {
-        return pausedUntilNanos > cluster.world.nowNanos();
+        return pausedUntilNanos() > cluster.world.nowNanos();
     }
 
     /** Shuts the host down cleanly, and ends its process. By then its listeners have lost every leadership (E2). */
@@ -218,16 +210,14 @@ final class SimulatedHost implements WorldScheduler.Host {
         SimulatedDisk.Crash mode = draws.chance(0.3) ? SimulatedDisk.Crash.PROCESS_ONLY : CrashModes.any(draws);
         cluster.world.log(this, () -> "crashes: " + mode);
         crashes++;
-        threads.kill();
-        threads = new WorldScheduler(cluster.world, this);
+        killAgents();
         listeners.kill();
         listeners = new ListenerThreads(this, draws);
         cluster.network.disconnect(number);
         replicas.keySet().forEach(group -> cluster.groups.get(group - 1).oracle.onCrash(member.id()));
         replicas.clear();
         runtime = null;
-        faults.restarted();
-        disk.crash(mode, draws);
+        disk().crash(mode, draws);
         databases.values().forEach(ReplicaDatabase::crash);
 
         if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
@@ -237,10 +227,10 @@ final class SimulatedHost implements WorldScheduler.Host {
 
     /** The workers catch a power cut like any failure, so the rest of their pass has run on a dead disk. */
     void crashIfDiskFailed() {
-        if (faults.hasLostPower()) {
+        if (diskFaults().hasLostPower()) {
             cluster.coverage.count(HostCounter.POWER_CUTS);
         }
-        if (faults.hasLostPower() || faults.hasHit()) {
+        if (diskFaults().hasLostPower() || diskFaults().hasHit()) {
             crash();
         }
     }
@@ -257,24 +247,14 @@ final class SimulatedHost implements WorldScheduler.Host {
     }
 
     SimulatedCheckpoints checkpoints(SimulatedGroup group) {
-        return new SimulatedCheckpoints(disk, "checkpoint-" + group.id, () -> full, cluster.coverage);
-    }
-
-    /** One disk operation on behalf of the application, which any armed fault may hit. */
-    void touchDisk() {
-        try {
-            disk.list();
-        } catch (IOException e) {
-            throw new StorageException("cannot access the application's data", e);
-        }
+        return new SimulatedCheckpoints(disk(), "checkpoint-" + group.id, this::isDiskFull, cluster.coverage);
     }
 
     // --- the store ---
 
     void fillDisk() {
         cluster.world.log(this, () -> "has a full disk");
-        full = true;
-        disk.capacity(disk.usedBytes());
+        limitDiskSpace(0);
     }
 
     long logBytes() {
@@ -282,7 +262,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     }
 
     HostFiles files() {
-        return new HostFiles(this, disk);
+        return new HostFiles(this, disk());
     }
 
     boolean scrubs() {
@@ -292,7 +272,7 @@ final class SimulatedHost implements WorldScheduler.Host {
     // --- checks ---
 
     void onFailure(Object where, Throwable cause) {
-        boolean injected = (faults.hasLostPower() || faults.hasHit())
+        boolean injected = (diskFaults().hasLostPower() || diskFaults().hasHit())
                 && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isStorageFailure(cause));
         if (!injected) {
             cluster.fail(where, cause);
@@ -339,22 +319,9 @@ final class SimulatedHost implements WorldScheduler.Host {
     }
 
     @Override
-    public long frozenUntilNanos() {
-        return pausedUntilNanos;
+    public long blockedUntilNanos(Agent agent) {
+        return Math.max(pausedUntilNanos(), agent.name().startsWith("consensus") ? backlogUntilNanos : 0);
     }
-
-    @Override
-    public long frozenUntilNanos(Agent agent) {
-        return Math.max(pausedUntilNanos, agent.name().startsWith("consensus") ? backlogUntilNanos : 0);
-    }
-
-    @Override
-    public long worldNanos(long nanos) {
-        return clock.worldNanos(nanos);
-    }
-
-    @Override
-    public void onLate(Agent agent, long nanos) {}
 
     @Override
     public String toString() {

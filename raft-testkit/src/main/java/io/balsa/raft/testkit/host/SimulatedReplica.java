@@ -100,7 +100,7 @@ final class SimulatedReplica implements Probe {
                 cluster.plan.config(),
                 Runnable::run,
                 new EventEmitter(id),
-                durable && host.database(group).takeRebuildRequest() ? options.withRebuildState() : options);
+                durable && host.database(group).contents.takeRebuildRequest() ? options.withRebuildState() : options);
         node = new NodeRuntime(
                 parts,
                 new Seams(

@@ -101,21 +101,21 @@ final class StorageEpisodes {
         leaveBehind(host, groups);
         for (SimulatedGroup group : groups) {
             if (group.application.has(Trait.DURABLE) && draws.chance(0.4)) {
-                discard(host.database(group));
+                discard(host.database(group).contents);
             }
         }
         for (int crashes = draws.nextInt(3); crashes > 0 && !host.isUp(); crashes--) {
             if (draws.chance(0.7)) {
-                host.faults.cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
+                host.diskFaults().cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
             } else {
-                host.faults.cutPowerAfter((int) draws.logUniform(20, 400));
+                host.diskFaults().cutPowerAfter((int) draws.logUniform(20, 400));
             }
             host.start();
             cluster.pass(TIMEOUT);
         }
     }
 
-    private void discard(ReplicaDatabase database) {
+    private void discard(SimulatedDatabase database) {
         if (draws.nextBoolean()) {
             database.delete();
         } else {

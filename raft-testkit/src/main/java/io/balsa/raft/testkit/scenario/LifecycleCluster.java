@@ -14,7 +14,6 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.NodeRuntime;
-import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.file.FileStorage;
@@ -130,7 +129,7 @@ public final class LifecycleCluster {
         kill(store.id);
         world.log("operator", () -> "starts node " + store.id + " with " + levels);
         List<String> journal = new ArrayList<>();
-        WorldScheduler agents = new WorldScheduler(world, new Machine());
+        WorldScheduler agents = new WorldScheduler(world, agent -> draws.between(1_000, 2 * MILLISECOND));
         FileStorage storage = FileStorage.builder(store.disk)
                 .segmentBytes(4 << 10)
                 .scrubBytesPerSecond(0)
@@ -260,26 +259,6 @@ public final class LifecycleCluster {
             lines.clear();
             new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(lines::add);
         }
-    }
-
-    private final class Machine implements WorldScheduler.Host {
-        @Override
-        public long cycleNanos(Agent agent) {
-            return draws.between(1_000, 2 * MILLISECOND);
-        }
-
-        @Override
-        public long frozenUntilNanos() {
-            return 0;
-        }
-
-        @Override
-        public long worldNanos(long nanos) {
-            return nanos;
-        }
-
-        @Override
-        public void onLate(Agent agent, long nanos) {}
     }
 
     private final class Tracer implements SimulatedNetwork.Watcher {

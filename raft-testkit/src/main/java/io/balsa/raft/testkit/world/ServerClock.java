@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.testkit.Draws;
 
 /** A server's monotonic clock, with an arbitrary origin and a constant drift. */
 public final class ServerClock implements Clock {
@@ -11,11 +12,11 @@ public final class ServerClock implements Clock {
     private final long originNanos;
     private final int ppm;
 
-    /** Creates a clock that runs fast by {@code ppm} parts per million. */
-    public ServerClock(World world, long originNanos, int ppm) {
+    /** Draws an origin of at least {@code minOriginNanos}, and a drift of up to {@code maxPpm} parts per million. */
+    public ServerClock(World world, Draws draws, long minOriginNanos, int maxPpm) {
         this.world = world;
-        this.originNanos = originNanos;
-        this.ppm = ppm;
+        originNanos = draws.between(minOriginNanos, 1L << 40);
+        ppm = (int) draws.between(-maxPpm, maxPpm);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.workload.IndexedSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A transactional store for the data of any state machine with stream snapshots, and for the library's records. It never syncs, so a
@@ -50,6 +52,7 @@ public final class SimulatedDatabase {
 
     private final List<Transaction> transactions = new ArrayList<>();
     private final Draws draws;
+    private boolean rebuildRequested;
 
     public SimulatedDatabase(Draws draws) {
         this.draws = draws;
@@ -60,12 +63,43 @@ public final class SimulatedDatabase {
         return transactions.size();
     }
 
-    /** Loses all transactions after the first {@code kept}. */
-    public void truncate(int kept) {
-        transactions.subList(kept, size()).clear();
+    /** Loses all data. The node must be down. */
+    public void delete() {
+        transactions.clear();
     }
 
-    public Map<Long, byte[]> records() {
+    /** Sometimes loses the latest transactions, and returns how many. A database may buffer them, so a process crash suffices. */
+    public int crash() {
+        int lost = size() > 0 && draws.chance(0.4) ? (int) draws.logUniform(1, size()) : 0;
+        transactions.subList(size() - lost, size()).clear();
+        return lost;
+    }
+
+    /** Makes the next start use {@code rebuildState()}. */
+    public void requestRebuild() {
+        rebuildRequested = true;
+    }
+
+    /** Returns whether this start must use {@code rebuildState()}, and clears the request. */
+    public boolean takeRebuildRequest() {
+        boolean requested = rebuildRequested;
+        rebuildRequested = false;
+        return requested;
+    }
+
+    /** Passes the library's records, if there are any, and the index of the last command in the {@link IndexedSnapshot} data. */
+    public void inspect(ObjLongConsumer<Map<Long, byte[]>> check) {
+        Map<Long, byte[]> records = records();
+        if (!records.isEmpty()) {
+            try {
+                check.accept(records, IndexedSnapshot.readIndex(data()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private Map<Long, byte[]> records() {
         Map<Long, byte[]> records = new TreeMap<>();
         for (Transaction transaction : transactions) {
             if (transaction.changes.replacesAll()) {
@@ -78,7 +112,7 @@ public final class SimulatedDatabase {
     }
 
     /** The committed data, as the state machine's snapshot. The database must not be empty. */
-    public InputStream data() {
+    private InputStream data() {
         return read(transactions.get(size() - 1).data);
     }
 

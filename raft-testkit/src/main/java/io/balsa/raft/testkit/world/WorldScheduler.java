@@ -14,35 +14,34 @@ public final class WorldScheduler implements AgentScheduler {
 
     private static final int MAX_IDLE_CYCLES = 1000;
 
-    /** The process whose agents these are. */
-    public interface Host {
+    /** Decides when the agents of a process run. By default the process never pauses and its clock does not drift. */
+    public interface Timing {
 
         /** How long the next duty cycle of an agent takes. */
         long cycleNanos(Agent agent);
 
-        /** When the current pause ends. */
-        long frozenUntilNanos();
-
-        /** When this agent may run next. */
-        default long frozenUntilNanos(Agent agent) {
-            return frozenUntilNanos();
+        /** The earliest time at which this agent may run. */
+        default long blockedUntilNanos(Agent agent) {
+            return 0;
         }
 
         /** Converts a delay on the process's clock to virtual time. */
-        long worldNanos(long nanos);
+        default long worldNanos(long nanos) {
+            return nanos;
+        }
 
         /** A pause has delayed a duty cycle by this much. */
-        void onLate(Agent agent, long nanos);
+        default void onLate(Agent agent, long nanos) {}
     }
 
     private final World world;
-    private final Host host;
+    private final Timing timing;
     private final List<Running> agents = new ArrayList<>();
     private boolean dead;
 
-    public WorldScheduler(World world, Host host) {
+    public WorldScheduler(World world, Timing timing) {
         this.world = world;
-        this.host = host;
+        this.timing = timing;
     }
 
     /** Stops all agents, because the process has ended. */
@@ -82,7 +81,7 @@ public final class WorldScheduler implements AgentScheduler {
         @Override
         public void wake() {
             if (!inCycle && cycle == null && !stopped && !dead) {
-                cycle = world.in(host.cycleNanos(agent), this::run);
+                cycle = world.in(timing.cycleNanos(agent), this::run);
             }
         }
 
@@ -122,7 +121,7 @@ public final class WorldScheduler implements AgentScheduler {
             if (nanos == Long.MAX_VALUE) {
                 return;
             }
-            long delay = Math.max(1, host.worldNanos(nanos));
+            long delay = Math.max(1, timing.worldNanos(nanos));
             if (reportUnreachable != null) {
                 if (reportUnreachable.timeNanos() <= world.nowNanos() + delay) {
                     return;
@@ -133,13 +132,13 @@ public final class WorldScheduler implements AgentScheduler {
         }
 
         private void run() {
-            long frozen = host.frozenUntilNanos(agent) - world.nowNanos();
-            if (frozen > 0) {
-                host.onLate(agent, frozen);
+            long blockedNanos = timing.blockedUntilNanos(agent) - world.nowNanos();
+            if (blockedNanos > 0) {
+                timing.onLate(agent, blockedNanos);
                 if (cycle != null) {
                     cycle.cancel();
                 }
-                cycle = world.in(frozen, this::run);
+                cycle = world.in(blockedNanos, this::run);
                 late = true;
                 return;
             }

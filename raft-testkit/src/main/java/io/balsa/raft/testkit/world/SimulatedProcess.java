@@ -1,0 +1,105 @@
+package io.balsa.raft.testkit.world;
+
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.testkit.SimulatedDisk;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** The disk, clock and threads of a simulated server or host, across crashes and restarts. */
+public abstract class SimulatedProcess implements WorldScheduler.Timing {
+
+    protected final ServerClock clock;
+
+    private final World world;
+    private final ServerDisk diskFaults;
+    private SimulatedDisk disk;
+    private @Nullable WorldScheduler agents;
+    private long pausedUntilNanos;
+    private boolean diskFull;
+
+    protected SimulatedProcess(World world, ServerClock clock, ServerDisk diskFaults, String diskName) {
+        this.world = world;
+        this.clock = clock;
+        this.diskFaults = diskFaults;
+        disk = new SimulatedDisk(diskName, diskFaults);
+    }
+
+    /** Creates the scheduler of a new incarnation. */
+    protected final WorldScheduler startAgents() {
+        WorldScheduler started = new WorldScheduler(world, this);
+        agents = started;
+        return started;
+    }
+
+    /** Stops the agents of the current incarnation without running their shutdown code. */
+    protected final void killAgents() {
+        diskFaults.restarted();
+        if (agents != null) {
+            agents.kill();
+            agents = null;
+        }
+    }
+
+    public final SimulatedDisk disk() {
+        return disk;
+    }
+
+    public final ServerDisk diskFaults() {
+        return diskFaults;
+    }
+
+    protected final void replaceDisk(String name) {
+        disk = new SimulatedDisk(name, diskFaults);
+    }
+
+    /** Performs one disk operation on behalf of the application, so that an armed fault can hit it. */
+    public final void touchDisk() {
+        try {
+            disk.list();
+        } catch (IOException e) {
+            throw new StorageException("cannot access the application's data", e);
+        }
+    }
+
+    public final void limitDiskSpace(long freeBytes) {
+        diskFull = true;
+        disk.capacity(disk.usedBytes() + freeBytes);
+    }
+
+    public final void restoreDiskSpace() {
+        diskFull = false;
+        disk.capacity(Long.MAX_VALUE);
+    }
+
+    protected final boolean isDiskFull() {
+        return diskFull;
+    }
+
+    /** Pauses the process for at least this long, like a garbage collection. */
+    public void pause(long nanos) {
+        pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + nanos);
+    }
+
+    protected final void endPause() {
+        pausedUntilNanos = 0;
+        if (agents != null) {
+            agents.resume();
+        }
+    }
+
+    /** When the latest pause ends or ended. */
+    public final long pausedUntilNanos() {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public long blockedUntilNanos(Agent agent) {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public final long worldNanos(long nanos) {
+        return clock.worldNanos(nanos);
+    }
+}
