@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Repeats and withdraws an operator's membership changes, whatever their outcome, and checks the replies (R6). */
@@ -132,17 +131,7 @@ final class FollowUps {
         String what = "ensure " + change.steps();
         world.log("operator", () -> "asks " + server + " to " + what);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
-        Request request = new Request(
-                what,
-                asked -> reply,
-                target,
-                false,
-                Optional.empty(),
-                Set.of(),
-                true,
-                new TreeSet<>(),
-                false,
-                Optional.empty());
+        Request request = Request.of(what, asked -> reply, target, Set.of(), true);
         resultChecks.ask(request, server, node.get(), done -> {
             if (done) {
                 check(change, reply.join(), committedIndex, wiped);

@@ -10,7 +10,6 @@ import io.balsa.raft.core.Notice;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -170,6 +169,6 @@ final class IllegalRequests {
     }
 
     private static NodeId any(List<NodeId> ids, Draws draws) {
-        return new ArrayList<>(ids).get(draws.nextInt(ids.size()));
+        return ids.get(draws.nextInt(ids.size()));
     }
 }

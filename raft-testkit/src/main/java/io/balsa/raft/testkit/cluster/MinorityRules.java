@@ -74,8 +74,7 @@ final class MinorityRules {
 
     private List<SimulatedServer> members() {
         return run.servers().stream()
-                .filter(server ->
-                        run.tracker().possible().stream().anyMatch(membership -> membership.contains(server.id())))
+                .filter(server -> run.tracker().mayBelong(server.id()))
                 .toList();
     }
 

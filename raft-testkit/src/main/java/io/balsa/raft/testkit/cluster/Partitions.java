@@ -43,14 +43,7 @@ final class Partitions {
 
     /** Leaves the victim connected to only one other server for the given time. */
     void leaveTo(SimulatedServer last, SimulatedServer victim, long nanos) {
-        Cut cut = new Cut(Fault.ISOLATION, victim::leads);
-        for (SimulatedServer other : servers) {
-            if (!other.equals(victim) && !other.equals(last)) {
-                cut.add(SimulatedNetwork.link(victim.number(), other.number()));
-                cut.add(SimulatedNetwork.link(other.number(), victim.number()));
-            }
-        }
-        hold(cut, nanos);
+        hold(around(victim, last), nanos);
     }
 
     void heal(Cut cut) {
@@ -59,14 +52,19 @@ final class Partitions {
 
     /** Partitions a server until the returned cut is healed. */
     Cut cutOff(SimulatedServer victim) {
+        Cut cut = around(victim, victim);
+        network.cut(cut);
+        return cut;
+    }
+
+    private Cut around(SimulatedServer victim, SimulatedServer spared) {
         Cut cut = new Cut(Fault.ISOLATION, victim::leads);
         for (SimulatedServer other : servers) {
-            if (!other.equals(victim)) {
+            if (!other.equals(victim) && !other.equals(spared)) {
                 cut.add(SimulatedNetwork.link(victim.number(), other.number()));
                 cut.add(SimulatedNetwork.link(other.number(), victim.number()));
             }
         }
-        network.cut(cut);
         return cut;
     }
 

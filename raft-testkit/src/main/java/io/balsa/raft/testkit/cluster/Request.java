@@ -40,29 +40,29 @@ record Request(
 
     /** A request that may succeed and does not change the membership. */
     static Request plain(String what, Function<RaftNode, CompletableFuture<?>> ask) {
-        return new Request(
-                what,
-                ask,
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Set.of(),
-                true,
-                new TreeSet<>(),
-                false,
-                Optional.empty());
+        return of(what, ask, Optional.empty(), Set.of(), true);
     }
 
     /** A request that must be refused, for one of these reasons or a transient one. */
     static Request illegal(String what, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> ask) {
+        return of(what, ask, Optional.empty(), refusals, false);
+    }
+
+    /** A request that is not repeated, and after which no server is stopped. */
+    static Request of(
+            String what,
+            Function<RaftNode, CompletableFuture<?>> ask,
+            Optional<Membership> target,
+            Set<ChangeRefusal> refusals,
+            boolean isLegal) {
         return new Request(
                 what,
                 ask,
-                Optional.empty(),
+                target,
                 false,
                 Optional.empty(),
                 refusals,
-                false,
+                isLegal,
                 new TreeSet<>(),
                 false,
                 Optional.empty());

@@ -9,6 +9,7 @@ import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -36,7 +37,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the server and message events of a run to the oracles, counters and trace. */
-final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
+final class RunWatch implements SimulatedNetwork.Watcher {
 
     private final World world;
     private final SafetyOracle oracle;
@@ -81,8 +82,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
 
     // --- servers ---
 
-    @Override
-    public void onStart(SimulatedServer server, StoredState stored, List<EntryRun> runs) {
+    void onStart(SimulatedServer server, StoredState stored, List<EntryRun> runs) {
         if (world.isTraced()) {
             traceWriter.start(server, stored);
         }
@@ -91,8 +91,7 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
         counters.onStart(server.id(), stored, runs);
     }
 
-    @Override
-    public void onRecovered(SimulatedServer server, Recovery recovery) {
+    void onRecovered(SimulatedServer server, Recovery recovery) {
         counters.onRecovered(recovery.cutBytes(), recovery.slotLost());
         repairs.onRecovered(server.id(), recovery);
         boolean rots = plan.faults().contains(Fault.BIT_ROT);
@@ -106,177 +105,68 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
         }
     }
 
-    @Override
-    public void onGone(SimulatedServer server) {
+    /** The server's process has ended, for any reason. */
+    void onGone(SimulatedServer server) {
         tracker.onGone(server.id());
         oracle.onCrash(server.id());
         oracle.fullCheck();
         counters.onCrash(server.id());
     }
 
-    @Override
-    public void onWritten(SimulatedServer server, HardState state) {
+    void onWritten(SimulatedServer server, HardState state) {
         counters.onWritten(server.id(), state);
     }
 
-    @Override
-    public void onWritten(SimulatedServer server, EntryRun run) {
+    void onWritten(SimulatedServer server, EntryRun run) {
         counters.onWritten(server.id(), run);
     }
 
-    @Override
-    public void onWritten(SimulatedServer server, SnapshotInfo installed) {
+    void onWritten(SimulatedServer server, SnapshotInfo installed) {
         world.note(installed.index());
         counters.onLogCut(server.id());
     }
 
-    @Override
-    public void onCompacted(SimulatedServer server, long index) {
+    void onCompacted(SimulatedServer server, long index) {
         world.note(index);
         counters.onLogCut(server.id());
     }
 
-    @Override
-    public void onCaptured(SimulatedServer server) {
+    /** The state machine is being captured for a snapshot. */
+    void onCaptured(SimulatedServer server) {
         oracle.onCaptured(server.id());
     }
 
-    @Override
-    public void onLeaseRead(SimulatedServer server, long index) {
-        oracle.onLeaseRead(server.id(), index);
-        oracle.onLeaseUsed(server.id(), server.nanoTime());
-        counters.onLeaseRead();
-    }
-
-    @Override
-    public void onCorrupted(SimulatedServer server) {
+    /** The server's disk is about to lose durable data. */
+    void onCorrupted(SimulatedServer server) {
         oracle.onCorrupted(server.id());
     }
 
-    @Override
-    public void onSnapshotTaken(SimulatedServer server, SnapshotInfo snapshot) {
-        world.note(snapshot.index());
-        world.log(server, () -> "has taken a " + snapshot);
-        oracle.onSnapshotTaken(server.id(), snapshot);
-        counters.onSnapshotPublished(server.id(), snapshot);
-    }
-
-    @Override
-    public void onSnapshotReceived(SimulatedServer server, SnapshotInfo snapshot) {
-        world.note(snapshot.index());
-        world.log(server, () -> "has received a " + snapshot);
-        oracle.onSnapshotReceived(server.id(), snapshot);
-        counters.onSnapshotPublished(server.id(), snapshot);
-    }
-
-    @Override
-    public void onRestored(SimulatedServer server, SnapshotInfo snapshot) {
-        world.note(snapshot.index());
-        world.log(server, () -> "is restored from a " + snapshot);
-        oracle.onRestored(server.id(), snapshot);
-    }
-
-    @Override
-    public void onResumed(SimulatedServer server, LogPosition last) {
-        world.note(last.index());
-        world.log(server, () -> "resumes its database after " + last);
-        oracle.onResumed(server.id(), last);
-        coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
-    }
-
-    @Override
-    public void onTransaction(SimulatedServer server) {
+    /** The database is about to commit applied entries. */
+    void onTransaction(SimulatedServer server) {
         oracle.onTransaction(server.id());
     }
 
-    @Override
-    public void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex) {
+    /** The database holds these records, and data up to the command at this index. */
+    void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex) {
         replay.orElseThrow().check(server.id(), records, dataIndex);
     }
 
-    @Override
-    public void onApplying(EntryRun run, long first, long last) {
-        if (replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
-            for (long index = first; index <= last; index++) {
-                replay.get().onApplied(run, index, new byte[0]);
-            }
-        }
-    }
-
-    @Override
-    public void onStep(SimulatedServer server, RaftCore core, Input input) {
-        oracle.onStep(server.id(), core, input);
-        counters.onStep(server.id(), core, input);
-    }
-
-    @Override
-    public void onReady(SimulatedServer server, RaftCore core, Ready ready) {
-        world.note(ready.term() * 31 + ready.commitIndex());
-        if (world.isTraced()) {
-            traceWriter.ready(server, ready);
-        }
-        tracker.onReady(server.id(), core, ready);
-        oracle.onReady(server.id(), core, ready);
-        if (plan.has(Trait.VALIDATOR)) {
-            InvalidCommands.checkAppended(server, ready);
-        }
-        for (Notice notice : ready.notices()) {
-            if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
-                oracle.fullCheck();
-                nemesis().onLeader(server);
-                operator().onLeader();
-            } else if (notice instanceof Notice.MembershipChanged change
-                    && change.membership().isJoint()) {
-                operator().onJoint(server, ready.role() == RaftRole.LEADER);
-            } else if (notice instanceof Notice.StoreLost lost) {
-                operator().onStoreLost(server, lost);
-            } else if (notice instanceof Notice.LeaseReady) {
-                nemesis().onLeaseGranted(server);
-            }
-        }
-        counters.onReady(server.id(), ready);
-    }
-
-    @Override
-    public void onDurable(SimulatedServer server, long number) {
-        repairs.onDurable(server.id());
-        tracker.onDurable(server.id(), number);
-        oracle.onDurable(server.id(), number);
-        counters.onDurable(server.id(), number);
-    }
-
-    @Override
-    public void onApplied(SimulatedServer server, EntryRun run, long index, byte[] result) {
-        world.note(index);
-        oracle.onApplied(server.id(), run, index, result);
-        counters.onApplied(run, index, result);
-        replay.ifPresent(full -> full.onApplied(run, index, result));
-    }
-
-    @Override
-    public void onFailed(SimulatedServer server, Throwable cause) {
+    void onFailed(SimulatedServer server, Throwable cause) {
         nemesis().supervisor().onFailed(server, cause);
     }
 
-    @Override
-    public void onLate(SimulatedServer server, Agent agent, long nanos) {
+    /** A process pause has delayed an agent by this long. */
+    void onLate(SimulatedServer server, Agent agent, long nanos) {
         if (agent.name().equals("consensus")) {
             counters.onPaused(server.id(), nanos);
         }
     }
 
-    // --- messages ---
-
-    @Override
-    public void onSend(SimulatedServer server, Message message) {
-        world.log(Trace.MessageEvent.SENT, message);
-        oracle.onSent(message);
-        counters.onSent(message);
-        nemesis().onSent(message);
-        if (message instanceof InstallSnapshot) {
-            operator().onSnapshotSent();
-        }
+    Probe probeOf(SimulatedServer server) {
+        return new ServerProbe(server);
     }
+
+    // --- messages ---
 
     @Override
     public void onDelivered(Message message, int link, long sentNumber) {
@@ -322,5 +212,129 @@ final class RunWatch implements ServerWatcher, SimulatedNetwork.Watcher {
     public void onStopped(Message message) {
         coverage.count(Counter.MESSAGES_DROPPED);
         world.log(Trace.MessageEvent.STOPPED, message);
+    }
+
+    private final class ServerProbe implements Probe {
+
+        private final SimulatedServer server;
+
+        ServerProbe(SimulatedServer server) {
+            this.server = server;
+        }
+
+        @Override
+        public void onStep(RaftCore core, Input input) {
+            oracle.onStep(server.id(), core, input);
+            counters.onStep(server.id(), core, input);
+        }
+
+        @Override
+        public void onSend(Message message) {
+            world.log(Trace.MessageEvent.SENT, message);
+            oracle.onSent(message);
+            counters.onSent(message);
+            nemesis().onSent(message);
+            if (message instanceof InstallSnapshot) {
+                operator().onSnapshotSent();
+            }
+        }
+
+        @Override
+        public void onReady(RaftCore core, Ready ready) {
+            world.note(ready.term() * 31 + ready.commitIndex());
+            if (world.isTraced()) {
+                traceWriter.ready(server, ready);
+            }
+            tracker.onReady(server.id(), core, ready);
+            oracle.onReady(server.id(), core, ready);
+            if (plan.has(Trait.VALIDATOR)) {
+                InvalidCommands.checkAppended(server, ready);
+            }
+            for (Notice notice : ready.notices()) {
+                if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
+                    oracle.fullCheck();
+                    nemesis().onLeader(server);
+                    operator().onLeader();
+                } else if (notice instanceof Notice.MembershipChanged change
+                        && change.membership().isJoint()) {
+                    operator().onJoint(server, ready.role() == RaftRole.LEADER);
+                } else if (notice instanceof Notice.StoreLost lost) {
+                    operator().onStoreLost(server, lost);
+                } else if (notice instanceof Notice.LeaseReady) {
+                    nemesis().onLeaseGranted(server);
+                }
+            }
+            counters.onReady(server.id(), ready);
+        }
+
+        @Override
+        public void onDurable(long number) {
+            repairs.onDurable(server.id());
+            tracker.onDurable(server.id(), number);
+            oracle.onDurable(server.id(), number);
+            counters.onDurable(server.id(), number);
+        }
+
+        @Override
+        public void onResumed(LogPosition last) {
+            world.note(last.index());
+            world.log(server, () -> "resumes its database after " + last);
+            oracle.onResumed(server.id(), last);
+            coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
+        }
+
+        @Override
+        public void onApplying(EntryRun run, long first, long last) {
+            if (replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+                for (long index = first; index <= last; index++) {
+                    replay.get().onApplied(run, index, new byte[0]);
+                }
+            }
+        }
+
+        @Override
+        public void onAllApplied(EntryRun run, long first, long last) {
+            server.database().beforeCompletingFutures();
+        }
+
+        @Override
+        public void onApplied(EntryRun run, long index, byte[] result) {
+            world.note(index);
+            oracle.onApplied(server.id(), run, index, result);
+            counters.onApplied(run, index, result);
+            replay.ifPresent(full -> full.onApplied(run, index, result));
+        }
+
+        @Override
+        public void onSnapshotTaken(SnapshotInfo snapshot) {
+            server.onSnapshotPublished(snapshot);
+            world.note(snapshot.index());
+            world.log(server, () -> "has taken a " + snapshot);
+            oracle.onSnapshotTaken(server.id(), snapshot);
+            counters.onSnapshotPublished(server.id(), snapshot);
+        }
+
+        @Override
+        public void onSnapshotReceived(SnapshotInfo snapshot) {
+            server.onSnapshotPublished(snapshot);
+            world.note(snapshot.index());
+            world.log(server, () -> "has received a " + snapshot);
+            oracle.onSnapshotReceived(server.id(), snapshot);
+            counters.onSnapshotPublished(server.id(), snapshot);
+        }
+
+        @Override
+        public void onRestored(SnapshotInfo snapshot) {
+            world.note(snapshot.index());
+            world.log(server, () -> "is restored from a " + snapshot);
+            oracle.onRestored(server.id(), snapshot);
+        }
+
+        @Override
+        public void onLeaseRead(long index) {
+            oracle.onLeaseRead(server.id(), index);
+            oracle.onLeaseUsed(server.id(), server.nanoTime());
+            counters.onLeaseRead();
+        }
     }
 }

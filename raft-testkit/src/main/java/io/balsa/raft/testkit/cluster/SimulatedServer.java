@@ -67,7 +67,7 @@ final class SimulatedServer extends SimulatedProcess {
     record Setup(
             World world,
             SimulatedNetwork network,
-            ServerWatcher watcher,
+            RunWatch watcher,
             Plan plan,
             Workload workload,
             Coverage coverage,
@@ -297,8 +297,7 @@ final class SimulatedServer extends SimulatedProcess {
                         Map.of(),
                         InvalidCommands.validators(setup.plan, number),
                         database.contents.takeRebuildRequest()));
-        NodeRuntime started =
-                new NodeRuntime(parts, new Seams(clock, chance, scheduler, new ServerProbe(this, setup.watcher)));
+        NodeRuntime started = new NodeRuntime(parts, new Seams(clock, chance, scheduler, setup.watcher.probeOf(this)));
         files = storage;
         node = started;
         machine = fresh;

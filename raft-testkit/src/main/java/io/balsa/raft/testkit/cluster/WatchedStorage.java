@@ -19,10 +19,10 @@ final class WatchedStorage extends ForwardingStorage {
 
     private final FileStorage storage;
     private final SimulatedServer server;
-    private final ServerWatcher watcher;
+    private final RunWatch watcher;
     private final Coverage coverage;
 
-    WatchedStorage(FileStorage storage, SimulatedServer server, ServerWatcher watcher, Coverage coverage) {
+    WatchedStorage(FileStorage storage, SimulatedServer server, RunWatch watcher, Coverage coverage) {
         super(storage);
         this.storage = storage;
         this.server = server;

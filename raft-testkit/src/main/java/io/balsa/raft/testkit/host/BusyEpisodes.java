@@ -30,7 +30,7 @@ final class BusyEpisodes {
         CompletableFuture<Void> block = victim.inApply.blockDuring(() -> {
             cluster.coverage.count(HostCounter.APPLY_STALLS);
             for (int i = 0; i < 60; i++) {
-                var unused = group.write(victim, 64);
+                group.startWrite(victim, 64);
             }
             for (SimulatedGroup other : cluster.groups) {
                 if (!other.equals(group)) {
@@ -44,11 +44,7 @@ final class BusyEpisodes {
     }
 
     private void requirePrompt(SimulatedGroup group, CompletableFuture<?> request) {
-        cluster.await(
-                "G3",
-                "a request to " + group + " to succeed",
-                TIMEOUT,
-                () -> request.isDone() && !request.isCompletedExceptionally());
+        cluster.await("G3", "a request to " + group + " to succeed", TIMEOUT, () -> HostCluster.hasSucceeded(request));
     }
 
     /** One group writes many segments. The others are served (G3), and their old entries must not pin the log (G5). */
@@ -57,9 +53,7 @@ final class BusyEpisodes {
         SimulatedReplica leader = hot.awaitLeader(hot.hosts);
         int rounds = 12;
         for (int i = 0; i < 4 * rounds; i++) {
-            cluster.world.in(i / 4 * TIMEOUT / rounds, () -> {
-                var unused = hot.write(leader, 900);
-            });
+            cluster.world.in(i / 4 * TIMEOUT / rounds, () -> hot.startWrite(leader, 900));
         }
         for (SimulatedGroup other : cluster.groups) {
             if (!other.equals(hot)) {
@@ -121,9 +115,7 @@ final class BusyEpisodes {
     private void writeToAll(int commands) {
         for (int i = 0; i < commands; i++) {
             SimulatedGroup group = cluster.pick(cluster.groups);
-            group.leaderOn(group.hosts).ifPresent(leader -> {
-                var unused = group.write(leader, 700);
-            });
+            group.leaderOn(group.hosts).ifPresent(leader -> group.startWrite(leader, 700));
             cluster.pass(TIMEOUT / 50);
         }
     }

@@ -73,9 +73,7 @@ final class ClientEpisodes {
             cluster.await("L2", "the requests of " + job + " to end", PATIENCE, job::isIdle);
         }
         job.kill();
-        return (int) results.stream()
-                .filter(result -> result.isDone() && !result.isCompletedExceptionally())
-                .count();
+        return (int) results.stream().filter(HostCluster::hasSucceeded).count();
     }
 
     /** The leader's machine stops replying. Clients must find the new leader, however soon they give up on a request (L2). */

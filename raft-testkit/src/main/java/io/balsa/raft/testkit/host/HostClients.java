@@ -106,11 +106,11 @@ final class HostClients {
         List<CompletableFuture<?>> results = new ArrayList<>();
         demands.forEach(demand -> results.add(demand.request.get()));
         long end = cluster.world.nowNanos() + PATIENCE;
-        while (!results.stream().allMatch(HostClients::hasSucceeded)) {
+        while (!results.stream().allMatch(HostCluster::hasSucceeded)) {
             cluster.pass(TIMEOUT / 20);
             for (int i = 0; i < demands.size(); i++) {
                 Demand demand = demands.get(i);
-                if (!hasSucceeded(results.get(i)) && cluster.world.nowNanos() > end) {
+                if (!HostCluster.hasSucceeded(results.get(i)) && cluster.world.nowNanos() > end) {
                     throw new Violation(
                             invariant,
                             situation + ", " + demand.client + " is not served: " + demand.client.lastProblem() + "; "
@@ -121,10 +121,6 @@ final class HostClients {
                 }
             }
         }
-    }
-
-    private static boolean hasSucceeded(CompletableFuture<?> result) {
-        return result.isDone() && !result.isCompletedExceptionally();
     }
 
     /** A new client must be able to write to each of these groups, and then to read. */

@@ -127,6 +127,10 @@ final class HostCluster {
         return request.join();
     }
 
+    static boolean hasSucceeded(CompletableFuture<?> result) {
+        return result.isDone() && !result.isCompletedExceptionally();
+    }
+
     /** Ends all faults, and returns the time until the last late frame or request has arrived. */
     long endFaults() {
         clients.endEpisode();

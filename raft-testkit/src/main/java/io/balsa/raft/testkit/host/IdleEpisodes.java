@@ -38,8 +38,7 @@ final class IdleEpisodes {
             long term = leader.status().term();
             CompletableFuture<?> read = group.read(cluster.pick(group.replicasOn(group.hosts)));
             cluster.pass(TIMEOUT / 5);
-            if (!read.isDone()
-                    || read.isCompletedExceptionally()
+            if (!HostCluster.hasSucceeded(read)
                     || !leader.status().isLeader()
                     || leader.status().term() != term) {
                 throw new Violation("L4", "a read failed or deposed the leader of the idle " + group.describe());
@@ -134,7 +133,7 @@ final class IdleEpisodes {
         cluster.links.reconnect();
         awaitFailover(victim.host, led);
         if (group.survives(victim.host)) {
-            cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+            group.awaitQuiescence();
         }
     }
 

@@ -73,11 +73,7 @@ final class LeaderEpisodes {
         }
         requireActive(group, overwritten ? before : wanted);
         if (draws.nextBoolean()) {
-            group.retryUntilDone(
-                    group.hosts,
-                    current -> current.host.equals(leader.host)
-                            ? group.write(current)
-                            : current.node.transferLeadership(leader.host.number));
+            group.moveLeaderTo(leader.host);
         }
         group.retryUntilDone(group.hosts, current -> current.node.features().activate(wanted));
         cluster.settle();

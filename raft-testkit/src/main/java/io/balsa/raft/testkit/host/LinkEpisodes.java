@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
 import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
 
 import io.balsa.raft.testkit.Draws;
@@ -28,19 +27,11 @@ final class LinkEpisodes {
         List<SimulatedGroup> cold = cluster.groups.stream()
                 .filter(group -> !group.equals(hot) && group.hosts.contains(host))
                 .toList();
-        for (SimulatedGroup group : cold) {
-            group.retryUntilDone(
-                    group.hosts,
-                    leader -> leader.host.equals(host)
-                            ? group.write(leader)
-                            : leader.node.transferLeadership(host.number));
-        }
+        cold.forEach(group -> group.moveLeaderTo(host));
         cluster.settle();
         cluster.links.limit(host, draws.between(16 << 10, 24 << 10));
         for (int i = 0; i < HOT_COMMANDS; i++) {
-            hot.leaderOn(hot.hosts).ifPresent(leader -> {
-                var unused = hot.write(leader, 900);
-            });
+            hot.leaderOn(hot.hosts).ifPresent(leader -> hot.startWrite(leader, 900));
             cluster.pass(TIMEOUT / 200);
         }
         for (SimulatedGroup group : cold) {
@@ -49,7 +40,7 @@ final class LinkEpisodes {
                     "G3",
                     "a write of " + group + " on the congested links of " + host,
                     3 * TIMEOUT / 2,
-                    () -> write.isDone() && !write.isCompletedExceptionally());
+                    () -> HostCluster.hasSucceeded(write));
             cluster.coverage.count(HostCounter.CONGESTED_WRITES);
         }
         cluster.pass(draws.between(0, 2 * TIMEOUT));
@@ -88,7 +79,7 @@ final class LinkEpisodes {
         for (SimulatedGroup each : crashes ? cluster.groups : List.of(group)) {
             if (each.survives(host)) {
                 each.awaitLeader(each.hosts);
-                cluster.await("G2", each + " to quiesce", PATIENCE, () -> each.isQuiescentOn(each.hosts));
+                each.awaitQuiescence();
             }
         }
     }

@@ -52,10 +52,8 @@ final class ReplicaEpisodes {
             host.start();
         }
         if (removed) {
-            group.change(
-                    members -> members.contains(host.member.id()),
-                    admin -> admin.addLearner(host.number, host.member.address()));
-            promote(group, host);
+            group.addLearner(host);
+            group.promote(host);
         }
         cluster.coverage.count(HostCounter.REJOINS);
     }
@@ -124,9 +122,7 @@ final class ReplicaEpisodes {
         }
         SimulatedHost host = cluster.pick(outside);
         cluster.hosts.forEach(peer -> cluster.links.cut(peer, host));
-        group.change(
-                members -> members.contains(host.member.id()),
-                admin -> admin.addLearner(host.number, host.member.address()));
+        group.addLearner(host);
         cluster.pass(2 * TIMEOUT);
         boolean connected = draws.nextBoolean();
         if (connected) {
@@ -143,15 +139,11 @@ final class ReplicaEpisodes {
         group.hosts.add(host);
         cluster.await(
                 "G2", "the learner on " + host + " to catch up", PATIENCE, () -> group.isQuiescentOn(group.hosts));
-        promote(group, host);
+        group.promote(host);
     }
 
     private void join(SimulatedGroup group, SimulatedHost host) {
         cluster.world.log(host, () -> "joins " + group);
         cluster.finish("a join", host.runtime().join(group.id, List.of(cluster.pick(group.without(host)).member)));
-    }
-
-    private void promote(SimulatedGroup group, SimulatedHost host) {
-        group.change(members -> members.isVoter(host.member.id()), admin -> admin.promote(host.number));
     }
 }

@@ -161,10 +161,8 @@ final class RestoreEpisode {
         SimulatedGroup group = backup.group;
         for (SimulatedHost host : group.without(backup.host)) {
             cluster.finish("a join", host.runtime().join(group.id, List.of(backup.host.member)));
-            group.change(
-                    members -> members.contains(host.member.id()),
-                    admin -> admin.addLearner(host.number, host.member.address()));
-            group.change(members -> members.isVoter(host.member.id()), admin -> admin.promote(host.number));
+            group.addLearner(host);
+            group.promote(host);
         }
     }
 }

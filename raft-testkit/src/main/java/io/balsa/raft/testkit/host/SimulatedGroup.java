@@ -114,6 +114,10 @@ final class SimulatedGroup {
                 .isPresent();
     }
 
+    void awaitQuiescence() {
+        cluster.await("G2", this + " to quiesce", HostCluster.PATIENCE, () -> isQuiescentOn(hosts));
+    }
+
     // --- clients ---
 
     /** Repeats a request to the leader among these hosts until it succeeds (G3). */
@@ -133,8 +137,25 @@ final class SimulatedGroup {
         }
     }
 
+    void addLearner(SimulatedHost host) {
+        change(
+                members -> members.contains(host.member.id()),
+                admin -> admin.addLearner(host.number, host.member.address()));
+    }
+
+    void promote(SimulatedHost host) {
+        change(members -> members.isVoter(host.member.id()), admin -> admin.promote(host.number));
+    }
+
+    /** Transfers leadership to this host. If it already leads, commits a write instead. */
+    void moveLeaderTo(SimulatedHost host) {
+        retryUntilDone(
+                hosts,
+                leader -> leader.host.equals(host) ? write(leader) : leader.node.transferLeadership(host.number));
+    }
+
     /** Changes the membership. An attempt with an unknown outcome may have made the change; a write then commits it. */
-    void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
+    private void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
         retryUntilDone(
                 hosts,
                 leader -> isMade.test(leader.node.status().membership())
@@ -146,6 +167,10 @@ final class SimulatedGroup {
     /** Does not wait; the outcome is checked all the same. */
     void startWrite(SimulatedReplica replica) {
         var unused = write(replica);
+    }
+
+    void startWrite(SimulatedReplica replica, int bytes) {
+        var unused = write(replica, bytes);
     }
 
     void startRead(SimulatedReplica replica) {

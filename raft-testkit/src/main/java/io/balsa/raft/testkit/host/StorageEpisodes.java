@@ -56,7 +56,7 @@ final class StorageEpisodes {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost lagging = cluster.pick(group.without(group.awaitLeader(group.hosts).host));
         leaveBehind(lagging, List.of(group));
-        cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+        group.awaitQuiescence();
         SimulatedReplica victim = group.awaitLeader(group.hosts);
         compact(group, victim);
         long published = victim.publishedSnapshots();
@@ -131,7 +131,7 @@ final class StorageEpisodes {
             group.retryUntilDone(group.hosts, group::write);
             group.retryUntilDone(group.hosts, group::write);
             // The leader keeps entries for a follower until it has been silent for an election timeout.
-            cluster.await("G2", group + " to quiesce", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+            group.awaitQuiescence();
             group.replicasOn(group.hosts).forEach(replica -> compact(group, replica));
         }
     }

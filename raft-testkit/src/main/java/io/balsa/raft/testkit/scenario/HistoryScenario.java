@@ -79,9 +79,7 @@ public final class HistoryScenario {
 
     /** First leaders lose their followers before their choice of an id can commit. */
     private void bootstrapWithRivals() {
-        for (int id = 1; id <= 3; id++) {
-            cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
-        }
+        cluster.bootstrap(SupportedLevels.DEFAULT);
         for (int left = draws.nextInt(3); left > 0; left--) {
             LifecycleCluster.Instance leader = cluster.awaitLeader(1, 2, 3);
             List<LifecycleCluster.Store> others = cluster.all().stream()

@@ -124,6 +124,13 @@ public final class LifecycleCluster {
         start(store, levels, UnaryOperator.identity(), NodeParts.Options.DEFAULT);
     }
 
+    /** Starts nodes 1 to 3 on empty stores, as the initial voters. */
+    void bootstrap(SupportedLevels levels) {
+        for (int id = 1; id <= 3; id++) {
+            start(newStore(id, 1, 2, 3), levels);
+        }
+    }
+
     /** The same, with a wrapper around the journal's state machine. */
     void start(Store store, SupportedLevels levels, UnaryOperator<StateMachine> wrapper, NodeParts.Options options) {
         kill(store.id);

@@ -28,9 +28,7 @@ public final class LostMajorityScenario {
     }
 
     public void run(Coverage coverage) {
-        for (int id = 1; id <= 3; id++) {
-            cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
-        }
+        cluster.bootstrap(SupportedLevels.DEFAULT);
         cluster.write("kept", 1, 2, 3);
         LifecycleCluster.Store survivor = cluster.get(1).store();
         cluster.killAll();

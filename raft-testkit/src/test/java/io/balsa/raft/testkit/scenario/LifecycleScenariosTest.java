@@ -206,9 +206,7 @@ final class LifecycleScenariosTest {
     }
 
     private void bootstrap(SupportedLevels levels) {
-        for (int id = 1; id <= 3; id++) {
-            cluster.start(cluster.newStore(id, 1, 2, 3), levels);
-        }
+        cluster.bootstrap(levels);
         cluster.write("first", 1, 2, 3);
         cluster.pass(3 * LifecycleCluster.SECOND);
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.conformance.TransportConformance;
 import io.balsa.raft.testkit.conformance.TransportUnderTest;
@@ -65,21 +64,6 @@ class SimulatedTransportTest {
         public boolean keepsOrder() {
             return false;
         }
-
-        @Override
-        public void onDelivered(Message message, int link, long sentNumber) {}
-
-        @Override
-        public void onLost(Message message) {}
-
-        @Override
-        public void onRepeated(Message message) {}
-
-        @Override
-        public void onStopped(Message message) {}
-
-        @Override
-        public void onFirstStopped(Cut cut) {}
     }
 
     @ParameterizedTest(name = "{0}")
