@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.remote.GroupQueries;
 import io.balsa.raft.remote.client.Environment.Ending;
@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 final class HostEndpoints {
 
     private static final Caller CALLER = new Caller("client", Set.of(Right.values()), (name, right, group) -> true);
-    private static final long FIRST_POLL_NANOS = TIMEOUT / 200;
-    private static final long LONGEST_POLL_NANOS = TIMEOUT / 20;
+    private static final long FIRST_POLL_NANOS = ELECTION_TIMEOUT / 200;
+    private static final long LONGEST_POLL_NANOS = ELECTION_TIMEOUT / 20;
 
     private record Endpoint(int incarnation, Dispatcher dispatcher) {}
 
@@ -54,7 +54,7 @@ final class HostEndpoints {
                 announce(host);
             }
         }
-        world.in(TIMEOUT, this::announce);
+        world.in(ELECTION_TIMEOUT, this::announce);
     }
 
     private static void announce(SimulatedHost host) {

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ProposalRefusedException;
@@ -49,7 +49,9 @@ public final class RemoteClients implements HostClient.Factory {
                 SimulatedHost.CLUSTER,
                 cluster.hosts.stream().map(HostEndpoints::addressOf).toList(),
                 timeoutNanos,
-                draws.nextBoolean() ? 3 * TIMEOUT : draws.logUniform(TIMEOUT / 2, 3 * TIMEOUT),
+                draws.nextBoolean()
+                        ? 3 * ELECTION_TIMEOUT
+                        : draws.logUniform(ELECTION_TIMEOUT / 2, 3 * ELECTION_TIMEOUT),
                 1000,
                 1 << 20,
                 draws.chance(0.1) ? 40 : 1 << 20);

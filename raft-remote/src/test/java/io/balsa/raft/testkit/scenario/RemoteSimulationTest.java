@@ -112,14 +112,14 @@ class RemoteSimulationTest {
                 } else if (random.nextInt(15) == 0) {
                     disturb();
                 }
-                cluster.pass(random.nextLong(random.nextBoolean() ? MILLISECOND : 300 * MILLISECOND));
+                cluster.advance(random.nextLong(random.nextBoolean() ? MILLISECOND : 300 * MILLISECOND));
             }
             var unused = clients.get(2).close();
             endpoints.faultRate = 0;
             cluster.await("all results", () -> sent.stream().allMatch(each -> each.result.isDone()));
-            cluster.pass(3 * SECOND); // delayed batches arrive
+            cluster.advance(3 * SECOND); // delayed batches arrive
             cluster.kill(1);
-            cluster.finish(patient.propose(0, "end".getBytes(UTF_8))).join();
+            cluster.awaitDone(patient.propose(0, "end".getBytes(UTF_8))).join();
             List<String> journal = cluster.get(2).journal();
             cluster.await("the last command", () -> journal.contains("end"));
             check(journal);

@@ -36,7 +36,7 @@ final class RunCommand implements Callable<Integer> {
         Plan plan = Plan.of(seed);
         out.println("options: " + plan);
         ClusterRun run = new ClusterRun(plan);
-        RunResult result = (inSteps ? run.inSteps() : run).run();
+        RunResult result = (inSteps ? run.checkingEveryEvent() : run).run();
         out.println(Findings.line(result));
         result.violation()
                 .ifPresent(found ->

@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
 final class AdminResultChecks {
 
     /** Refusals that any request may receive. */
-    private static final Set<ChangeRefusal> IN_THE_WAY = EnumSet.of(
+    private static final Set<ChangeRefusal> TRANSIENT_REFUSALS = EnumSet.of(
             ChangeRefusal.NOT_LEADER,
             ChangeRefusal.NOT_READY,
             ChangeRefusal.CHANGE_IN_PROGRESS,
             ChangeRefusal.TRANSFER_IN_PROGRESS,
             ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
 
-    private record Question(Request request, SimulatedServer server, RaftNode node) {
+    private record PendingRequest(AdminRequest request, SimulatedServer server, RaftNode node) {
 
-        boolean isDue() {
+        boolean isNodeRunning() {
             return server.node().map(node::equals).orElse(false);
         }
     }
@@ -48,9 +48,9 @@ final class AdminResultChecks {
     private final World world;
     private final MembershipTracker tracker;
     private final Consumer<ChangeRefusal> onRefused;
-    private final List<Question> open = new ArrayList<>();
-    private final List<Request> refused = new ArrayList<>();
-    private final Set<String> repeated = new TreeSet<>(); // addresses that a second request has named
+    private final List<PendingRequest> pending = new ArrayList<>();
+    private final List<AdminRequest> refused = new ArrayList<>();
+    private final Set<String> retriedAddresses = new TreeSet<>(); // addresses that a second request has named
     private Optional<Violation> violation = Optional.empty();
 
     /**
@@ -62,7 +62,7 @@ final class AdminResultChecks {
         this.onRefused = onRefused;
         this.world = world;
         this.tracker = tracker;
-        tracker.intended(this::targets);
+        tracker.setRequestedMemberships(this::targets);
     }
 
     /** The violation found in a result. It is stored because a future swallows what its callbacks throw. */
@@ -71,17 +71,17 @@ final class AdminResultChecks {
     }
 
     /** Whether a request is pending on the current incarnation of one of these servers. */
-    boolean areWaitingFor(List<SimulatedServer> some) {
-        open.removeIf(question -> !question.isDue());
-        return open.stream().anyMatch(question -> some.contains(question.server));
+    boolean hasPendingRequestOn(List<SimulatedServer> among) {
+        pending.removeIf(sent -> !sent.isNodeRunning());
+        return pending.stream().anyMatch(sent -> among.contains(sent.server));
     }
 
     /** The requested memberships that may still be appended. */
     List<Membership> targets() {
         List<Membership> targets = new ArrayList<>();
-        for (Question question : open) {
-            if (question.isDue()) {
-                question.request.target().ifPresent(targets::add);
+        for (PendingRequest sent : pending) {
+            if (sent.isNodeRunning()) {
+                sent.request.target().ifPresent(targets::add);
             }
         }
         return targets;
@@ -90,103 +90,105 @@ final class AdminResultChecks {
     /**
      * Sends a request.
      *
-     * @param then called on completion, with whether the request succeeded
+     * @param onCompleted called on completion, with whether the request succeeded
      */
-    void ask(Request request, SimulatedServer server, RaftNode node, Consumer<Boolean> then) {
-        Question question = new Question(request, server, node);
-        open.add(question);
+    void send(AdminRequest request, SimulatedServer server, RaftNode node, Consumer<Boolean> onCompleted) {
+        PendingRequest sent = new PendingRequest(request, server, node);
+        pending.add(sent);
         long term = server.term();
-        CompletableFuture<?> answer = request.ask().apply(node);
-        var unused = answer.whenComplete((Object done, @Nullable Throwable failure) -> {
+        CompletableFuture<?> future = request.call().apply(node);
+        var unused = future.whenComplete((Object result, @Nullable Throwable failure) -> {
             try {
-                open.remove(question);
+                pending.remove(sent);
                 world.log(
                         "operator",
-                        () -> server + " replies to " + request.what() + ": "
-                                + (failure == null ? "done, " + done : failure.getMessage()));
-                then.accept(failure == null);
+                        () -> server + " replies to " + request.description() + ": "
+                                + (failure == null ? "done, " + result : failure.getMessage()));
+                onCompleted.accept(failure == null);
                 if (failure != null) {
                     onFailed(request, failure);
                 } else {
-                    onDone(request, done, term);
+                    onSucceeded(request, result, term);
                 }
             } catch (Violation found) {
-                keep(found);
+                recordViolation(found);
             } catch (RuntimeException | AssertionError e) {
-                keep(new Violation("A1", "uncaught exception while checking a reply: " + e, e));
+                recordViolation(new Violation("A1", "uncaught exception while checking a reply: " + e, e));
             }
         });
     }
 
     /** Records a retry, which may append a change that was refused the first time. */
-    void onRepeated(MembershipChange change) {
+    void onRetried(MembershipChange change) {
         for (MembershipChange.Step step : change.steps()) {
             if (step instanceof MembershipChange.Add add) {
-                repeated.add(add.member().address());
+                retriedAddresses.add(add.member().address());
             }
         }
     }
 
-    private void keep(Violation found) {
+    private void recordViolation(Violation found) {
         violation = violation.isPresent() ? violation : Optional.of(found);
     }
 
-    private void onFailed(Request request, Throwable failure) {
-        Optional<RaftException> answer = Ledger.raftException(failure);
-        if (answer.isEmpty()) {
+    private void onFailed(AdminRequest request, Throwable failure) {
+        Optional<RaftException> error = Ledger.raftException(failure);
+        if (error.isEmpty()) {
             throw new Violation("A1", "an operator got an unexpected exception: " + failure, failure);
         }
-        if (answer.get().outcome() == Outcome.UNKNOWN) {
-            require(request.isLegal() || !(answer.get() instanceof OutcomeUnknownException), request, failure);
+        if (error.get().outcome() == Outcome.UNKNOWN) {
+            require(request.isLegal() || !(error.get() instanceof OutcomeUnknownException), request, failure);
             return;
         }
-        if (answer.get() instanceof ChangeRefusedException refusal) {
+        if (error.get() instanceof ChangeRefusedException refusal) {
             onRefused.accept(refusal.reason());
             boolean expected = request.refusals().isEmpty()
-                    || IN_THE_WAY.contains(refusal.reason())
+                    || TRANSIENT_REFUSALS.contains(refusal.reason())
                     || request.refusals().contains(refusal.reason());
             require(expected, request, failure);
             if (refusal.reason() == ChangeRefusal.CATCH_UP_TIMED_OUT || refusal.reason() == ChangeRefusal.SUPERSEDED) {
                 return; // it stays a learner
             }
-        } else if (answer.get() instanceof ProposalRefusedException) {
+        } else if (error.get() instanceof ProposalRefusedException) {
             require(!request.isLegal(), request, failure);
         }
         refused.add(request);
     }
 
-    private static void require(boolean holds, Request request, Throwable failure) {
+    private static void require(boolean holds, AdminRequest request, Throwable failure) {
         if (!holds) {
             throw new Violation(
-                    "A1", "an operator asked to " + request.what() + ", which failed: " + failure.getMessage());
+                    "A1", "an operator asked to " + request.description() + ", which failed: " + failure.getMessage());
         }
     }
 
-    private void onDone(Request request, Object done, long term) {
+    private void onSucceeded(AdminRequest request, Object result, long term) {
         if (!request.isLegal()) {
             throw new Violation(
-                    "A1", "an operator asked to " + request.what() + ", which must be refused, and got " + done);
+                    "A1",
+                    "an operator asked to " + request.description() + ", which must be refused, and got " + result);
         }
-        if (done instanceof Membership membership) {
+        if (result instanceof Membership membership) {
             if (!tracker.wasCommitted(membership) || membership.isJoint()) {
                 throw new Violation(
                         "R6",
-                        "an operator asked to " + request.what() + " and got an uncommitted result: " + membership);
+                        "an operator asked to " + request.description() + " and got an uncommitted result: "
+                                + membership);
             }
-            boolean wanted = !request.exact()
+            boolean matchesTarget = !request.exact()
                     || request.target()
                             .map(target -> TargetMembership.isFulfilledBy(target, membership))
                             .orElse(true);
-            if (!wanted) {
-                throw new Violation("R6", "an operator asked to " + request.what() + " and got " + membership);
+            if (!matchesTarget) {
+                throw new Violation("R6", "an operator asked to " + request.description() + " and got " + membership);
             }
-        } else if (done instanceof NodeId leader) {
-            if (tracker.lastLed(leader) <= term) {
+        } else if (result instanceof NodeId leader) {
+            if (tracker.lastTermLed(leader) <= term) {
                 throw new Violation(
                         "R6",
                         "an operator was told that " + leader + " leads after term " + term + ", and it does not");
             }
-        } else if (done instanceof SnapshotInfo snapshot) {
+        } else if (result instanceof SnapshotInfo snapshot) {
             if (!snapshot.membership().equals(tracker.committedAt(snapshot.index()))) {
                 throw new Violation(
                         "M8",
@@ -198,14 +200,15 @@ final class AdminResultChecks {
 
     /** Checks that no refused change was appended. */
     void finish() {
-        for (Request request : refused) {
+        for (AdminRequest request : refused) {
             if (request.tag()
-                    .filter(tag -> !repeated.contains(tag))
+                    .filter(tag -> !retriedAddresses.contains(tag))
                     .map(tracker::hasAppended)
                     .orElse(false)) {
                 throw new Violation(
                         "R6",
-                        "an operator asked to " + request.what() + " and was refused, but the change is in a log");
+                        "an operator asked to " + request.description()
+                                + " and was refused, but the change is in a log");
             }
         }
     }

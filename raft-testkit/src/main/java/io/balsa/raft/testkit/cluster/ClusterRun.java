@@ -51,8 +51,8 @@ public final class ClusterRun {
     private final Nemesis nemesis;
     private final Operator operator;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
-    private Optional<Violation> foundMeanwhile = Optional.empty();
-    private boolean isMeanwhile;
+    private Optional<Violation> violationWhileBlocked = Optional.empty();
+    private boolean serverIsBlocked;
 
     /** The run of the plan drawn from this seed. */
     public ClusterRun(long seed) {
@@ -71,34 +71,34 @@ public final class ClusterRun {
         this.trace = trace;
         world = new World(Draws.stream(plan.seed(), "ties"), trace);
         if (world.isTraced()) {
-            workload.ledger().traceTo(what -> world.log("clients", what));
+            workload.ledger().traceTo(description -> world.log("clients", description));
         }
         oracle = new SafetyOracle(plan.initialMembership(), plan.config());
         counters = new CoverageWatch(plan.initialMembership(), plan.config(), plan.size());
         coverage = counters.coverage();
         tracker = new MembershipTracker(plan.initialMembership());
-        RunWatch watch = new RunWatch(world, oracle, counters, tracker, plan);
-        network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), watch);
+        RunObserver observer = new RunObserver(world, oracle, counters, tracker, plan);
+        network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), observer);
         SimulatedServer.Setup setup =
-                new SimulatedServer.Setup(world, network, watch, plan, workload, coverage, this::meanwhile);
+                new SimulatedServer.Setup(world, network, observer, plan, workload, coverage, this::runWhileBlocked);
         for (int number = 1; number <= plan.size(); number++) {
             servers.add(new SimulatedServer(setup, number));
         }
         ServerSupervisor supervisor =
                 new ServerSupervisor(world, plan, servers, counters, tracker, oracle::isUnderRepair);
-        supervisor.onEnd(network::refuseFor);
+        supervisor.onEnd(network::closeConnectionsOf);
         nemesis = new Nemesis(world, network, plan, servers, supervisor);
         operator = new Operator(world, plan, nemesis, servers, tracker);
-        watch.connect(nemesis, operator);
+        observer.connect(nemesis, operator);
         for (int i = 1; i <= plan.timing().clients(); i++) {
             clients.add(new SimulatedClient(world, decisions, workload, servers, i));
         }
         nemesis.floodWith(
-                (server, chance) -> clients.get(chance.nextInt(clients.size())).flood(server, chance));
+                (server, draws) -> clients.get(draws.nextInt(clients.size())).flood(server, draws));
     }
 
     /** Runs the full cross-server check after every event. This is slower, but does not change the run. */
-    public ClusterRun inSteps() {
+    public ClusterRun checkingEveryEvent() {
         fullCheckEvery = 1;
         return this;
     }
@@ -107,7 +107,7 @@ public final class ClusterRun {
     public RunResult run() {
         Optional<Violation> violation = Optional.empty();
         try {
-            chaos();
+            runChaosPhase();
             new LivenessPhase(this).run();
             workload.finish();
             operator.finish();
@@ -122,7 +122,7 @@ public final class ClusterRun {
         return new RunResult(
                 plan,
                 world.hash(),
-                world.happened(),
+                world.eventCount(),
                 world.nowNanos(),
                 oracle.committed(),
                 nemesis.scheduledFaults(),
@@ -172,43 +172,43 @@ public final class ClusterRun {
         coverage.count(Counter.QUERIES_THROWN, answers.of(OutcomeCounts.Kind.QUERY_THREW));
     }
 
-    private void chaos() {
+    private void runChaosPhase() {
         servers.forEach(server -> world.in(0, () -> nemesis.supervisor().start(server)));
         clients.forEach(SimulatedClient::start);
-        nemesis.begin(decisions.scheduledFaults());
-        operator.begin(decisions.adminActions());
+        nemesis.start(decisions.scheduledFaults());
+        operator.start(decisions.adminActions());
         if (plan.has(Trait.VALIDATOR)) {
             new InvalidCommands(this).start();
         }
         long end = plan.timing().chaosNanos();
         if (plan.timing().quietTail()) {
-            pass(end * 2 / 3);
+            advance(end * 2 / 3);
             clients.forEach(SimulatedClient::stop);
-            pass(end / 3);
+            advance(end / 3);
             clients.forEach(SimulatedClient::start);
         } else if (plan.isGentle()) {
-            passWorking(end);
+            advanceRequiringCommits(end);
         } else {
-            pass(end);
+            advance(end);
         }
         nemesis.end();
         operator.end();
     }
 
     /** Advances time. Under tolerable faults, commits may pause only briefly (L6). */
-    private void passWorking(long nanos) {
-        long bound = LivenessPhase.BOUND * plan.electionTimeoutMaxNanos();
+    private void advanceRequiringCommits(long nanos) {
+        long bound = LivenessPhase.BOUND_IN_TIMEOUTS * plan.electionTimeoutMaxNanos();
         for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
             long committed = oracle.committed();
-            if (!passUntil(() -> oracle.committed() > committed, bound) && world.nowNanos() < end) {
+            if (!advanceUntil(() -> oracle.committed() > committed, bound) && world.nowNanos() < end) {
                 throw new Violation("L6", "nothing was committed for " + bound / 1e9 + " s, after " + committed);
             }
         }
     }
 
     /** Advances virtual time. */
-    void pass(long nanos) {
-        passUntil(() -> false, nanos);
+    void advance(long nanos) {
+        advanceUntil(() -> false, nanos);
     }
 
     /**
@@ -216,13 +216,13 @@ public final class ClusterRun {
      *
      * @return whether it held within the given time
      */
-    boolean passUntil(BooleanSupplier condition, long nanos) {
+    boolean advanceUntil(BooleanSupplier condition, long nanos) {
         long end = world.nowNanos() + nanos;
         for (int i = 1; world.nowNanos() < end; i++) {
             if (!step()) {
                 return condition.getAsBoolean();
             }
-            throwFound();
+            throwPendingViolation();
             if (i % fullCheckEvery == 0) {
                 oracle.fullCheck();
             }
@@ -233,8 +233,8 @@ public final class ClusterRun {
         return condition.getAsBoolean();
     }
 
-    private void throwFound() {
-        throwIfPresent(foundMeanwhile);
+    private void throwPendingViolation() {
+        throwIfPresent(violationWhileBlocked);
         throwIfPresent(nemesis.supervisor().violation());
         throwIfPresent(workload.ledger().violation());
         throwIfPresent(operator.violation());
@@ -250,20 +250,20 @@ public final class ClusterRun {
      * Runs other events while one server blocks on its disk. Only one server does so at a time, so calls nest at most
      * once.
      */
-    private void meanwhile(long nanos) {
-        if (isMeanwhile) {
+    private void runWhileBlocked(long nanos) {
+        if (serverIsBlocked) {
             return;
         }
-        isMeanwhile = true;
+        serverIsBlocked = true;
         try {
             for (long end = world.nowNanos() + nanos; world.isDueBy(end); ) {
                 step();
             }
         } catch (Violation found) {
             // the blocked process may have crashed, and would then swallow the violation
-            foundMeanwhile = Optional.of(found);
+            violationWhileBlocked = Optional.of(found);
         } finally {
-            isMeanwhile = false;
+            serverIsBlocked = false;
         }
     }
 

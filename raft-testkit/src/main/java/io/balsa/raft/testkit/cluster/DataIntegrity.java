@@ -17,7 +17,7 @@ final class DataIntegrity {
     private final Membership initialMembership;
     private final List<SimulatedServer> servers;
     private final Predicate<NodeId> underRepair; // servers that detected a loss and are not yet repaired
-    private final BitSet damaged = new BitSet(); // servers that lost durable data and have not restarted since
+    private final BitSet corrupted = new BitSet(); // servers that lost durable data and have not restarted since
     private final BitSet unstartable = new BitSet(); // those of them that refused to start
     private final BitSet lostData = new BitSet(); // at any time in the run
 
@@ -36,7 +36,7 @@ final class DataIntegrity {
 
     /** Records that a server's disk lost durable data. */
     void onDataLost(SimulatedServer server) {
-        damaged.set(server.number());
+        corrupted.set(server.number());
         lostData.set(server.number());
     }
 
@@ -46,19 +46,19 @@ final class DataIntegrity {
     }
 
     /** Records that a server has recovered its storage and knows what is left. */
-    void started(SimulatedServer server) {
-        damaged.clear(server.number());
+    void onStarted(SimulatedServer server) {
+        corrupted.clear(server.number());
     }
 
     /** Records that a server has a new disk. */
-    void renew(SimulatedServer server) {
-        damaged.clear(server.number());
+    void onWiped(SimulatedServer server) {
+        corrupted.clear(server.number());
         unstartable.clear(server.number());
     }
 
     /** Whether a server lost data and has not restarted since. */
     boolean isCorrupted(SimulatedServer server) {
-        return damaged.get(server.number());
+        return corrupted.get(server.number());
     }
 
     /** Whether a server lost durable data that has not been repaired. */
@@ -79,8 +79,8 @@ final class DataIntegrity {
 
     /** Whether this server is intact and its vote counts in this membership. */
     boolean isIntact(SimulatedServer server, Membership membership) {
-        long known = membership.storeOf(server.id());
-        boolean sameStore = known == 0 || server.storeId() == 0 || known == server.storeId();
+        long recordedStoreId = membership.storeOf(server.id());
+        boolean sameStore = recordedStoreId == 0 || server.storeId() == 0 || recordedStoreId == server.storeId();
         return !hasUnrepairedLoss(server) && sameStore && !(server.storeId() == 0 && server.wasWiped());
     }
 
@@ -122,33 +122,33 @@ final class DataIntegrity {
      * store, and too few other servers may be empty to bootstrap the cluster again.
      */
     boolean canBeWiped(SimulatedServer server) {
-        int blank = 0;
+        int emptyVoters = 0;
         for (NodeId voter : initialMembership.voters()) {
-            boolean remembersNothing = voter.equals(server.id()) || tracker.isBlank(voter);
-            blank += remembersNothing ? 1 : 0;
+            boolean isEmpty = voter.equals(server.id()) || tracker.hasEmptyLog(voter);
+            emptyVoters += isEmpty ? 1 : 0;
         }
-        return blank <= initialMembership.voters().size() / 2
-                && !isUnknownToAny(server)
+        return emptyVoters <= initialMembership.voters().size() / 2
+                && !hasUnrecordedStore(server)
                 && isQuorumOfAll(other -> !other.equals(server));
     }
 
     /** A server whose store id is unknown would count as a voter at once, and could vote twice in a term. */
-    private boolean isUnknownToAny(SimulatedServer server) {
+    private boolean hasUnrecordedStore(SimulatedServer server) {
         for (Membership membership : tracker.possible()) {
             if (membership.isVoter(server.id()) && membership.storeOf(server.id()) == 0) {
                 return true;
             }
         }
-        return !tracker.isKnownToAll(server.id());
+        return !tracker.isStoreRecordedByAll(server.id());
     }
 
     /** Whether the cluster could make progress with this membership. */
-    boolean canBecome(Membership target) {
+    boolean canProgressWith(Membership target) {
         return isQuorum(target, server -> true);
     }
 
     /** Whether no more voters may go down in a run that requires continuous progress. */
-    boolean isEnoughDown() {
+    boolean isAtFailureLimit() {
         for (Membership membership : tracker.possible()) {
             long down = servers.stream()
                     .filter(server -> membership.voters().contains(server.id()) && !server.isUp())

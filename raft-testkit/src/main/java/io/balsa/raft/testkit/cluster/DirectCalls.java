@@ -16,7 +16,7 @@ final class DirectCalls {
      *
      * @param before the membership for which the step was planned
      */
-    static CompletableFuture<Membership> ask(MembershipAdmin admin, MembershipChange.Step step, Membership before) {
+    static CompletableFuture<Membership> send(MembershipAdmin admin, MembershipChange.Step step, Membership before) {
         if (step instanceof MembershipChange.Add add) {
             long id = add.member().id().value();
             return add.asVoter()
@@ -30,11 +30,11 @@ final class DirectCalls {
             return admin.remove(remove.id().value());
         } else if (step instanceof MembershipChange.Alter alter) {
             Member member = alter.member();
-            boolean stays = before.member(member.id())
+            boolean sameAddress = before.member(member.id())
                     .map(Member::address)
                     .filter(member.address()::equals)
                     .isPresent();
-            return stays
+            return sameAddress
                     ? admin.setPriority(member.id().value(), member.priority())
                     : admin.changeAddress(member.id().value(), member.address());
         }

@@ -16,28 +16,28 @@ import org.jspecify.annotations.Nullable;
 final class FigureEight {
 
     private static final long SECOND = 1_000_000_000L;
-    private static final long STEP_NANOS = 500_000;
+    private static final long POLL_NANOS = 500_000;
 
     private final World world;
     private final Partitions partitions;
-    private final BooleanSupplier isNear;
+    private final BooleanSupplier oldEntryOnMajority;
     private final SimulatedServer first;
     private @Nullable SimulatedServer second;
-    private @Nullable Cut aroundFirst;
-    private @Nullable Cut aroundSecond;
+    private @Nullable Cut firstCut;
+    private @Nullable Cut secondCut;
     private boolean over;
 
     /**
      * Starts the scenario with the current leader.
      *
-     * @param isNear whether an entry of an earlier term is on a majority and not committed
+     * @param oldEntryOnMajority whether an entry of an earlier term is on a majority and not committed
      */
-    FigureEight(World world, Partitions partitions, BooleanSupplier isNear, SimulatedServer leader) {
+    FigureEight(World world, Partitions partitions, BooleanSupplier oldEntryOnMajority, SimulatedServer leader) {
         this.world = world;
         this.partitions = partitions;
-        this.isNear = isNear;
+        this.oldEntryOnMajority = oldEntryOnMajority;
         first = leader;
-        aroundFirst = partitions.cutOff(leader);
+        firstCut = partitions.isolateUntilHealed(leader);
         world.in(15 * SECOND, this::end);
     }
 
@@ -52,41 +52,41 @@ final class FigureEight {
         }
         if (second == null) {
             second = leader;
-            aroundSecond = partitions.cutOff(leader);
-            heal(aroundFirst);
-            aroundFirst = null;
+            secondCut = partitions.isolateUntilHealed(leader);
+            heal(firstCut);
+            firstCut = null;
         } else if (leader.equals(first)) {
-            watch(world.nowNanos() + SECOND / 5);
+            awaitOldEntryOnMajority(world.nowNanos() + SECOND / 5);
         } else if (leader.equals(second)) {
             end();
-        } else if (aroundSecond != null) {
+        } else if (secondCut != null) {
             partitions.isolate(leader, 2 * SECOND);
         }
     }
 
     /** Waits for the moment at which the entry is on a majority, and not committed. */
-    private void watch(long untilNanos) {
-        if (isNear.getAsBoolean() || world.nowNanos() > untilNanos) {
-            turn();
+    private void awaitOldEntryOnMajority(long untilNanos) {
+        if (oldEntryOnMajority.getAsBoolean() || world.nowNanos() > untilNanos) {
+            swapPartitions();
         } else {
-            world.in(STEP_NANOS, () -> watch(untilNanos));
+            world.in(POLL_NANOS, () -> awaitOldEntryOnMajority(untilNanos));
         }
     }
 
-    private void turn() {
+    private void swapPartitions() {
         if (!over) {
             partitions.isolate(first, 4 * SECOND);
-            heal(aroundSecond);
-            aroundSecond = null;
+            heal(secondCut);
+            secondCut = null;
         }
     }
 
     private void end() {
         over = true;
-        heal(aroundFirst);
-        heal(aroundSecond);
-        aroundFirst = null;
-        aroundSecond = null;
+        heal(firstCut);
+        heal(secondCut);
+        firstCut = null;
+        secondCut = null;
     }
 
     private void heal(@Nullable Cut cut) {

@@ -27,7 +27,7 @@ final class FollowUps {
     private final List<SimulatedServer> servers;
     private final MembershipTracker tracker;
     private final AdminResultChecks resultChecks;
-    private final boolean partitions;
+    private final boolean mayPartition;
     private boolean ended;
 
     FollowUps(
@@ -36,13 +36,13 @@ final class FollowUps {
             List<SimulatedServer> servers,
             MembershipTracker tracker,
             AdminResultChecks resultChecks,
-            boolean partitions) {
+            boolean mayPartition) {
         this.world = world;
         this.nemesis = nemesis;
         this.servers = servers;
         this.tracker = tracker;
         this.resultChecks = resultChecks;
-        this.partitions = partitions;
+        this.mayPartition = mayPartition;
     }
 
     void end() {
@@ -50,21 +50,21 @@ final class FollowUps {
     }
 
     /** Plans what follows a change that was just requested. It must name each server once. */
-    void plan(AdminAction adminAction, MembershipChange change, SimulatedServer asked) {
+    void plan(AdminAction adminAction, MembershipChange change, SimulatedServer recipient) {
         Draws draws = Draws.stream(adminAction.seed(), "follow-up");
-        List<Member> newcomers = newVoters(change);
-        if (!newcomers.isEmpty() && draws.chance(0.3)) {
-            NodeId newcomer = newcomers.get(0).id();
-            if (partitions && asked.leads()) {
-                nemesis.isolate(server(newcomer), draws.between(SECOND, 4 * SECOND));
+        List<Member> addedVoters = newVoters(change);
+        if (!addedVoters.isEmpty() && draws.chance(0.3)) {
+            NodeId added = addedVoters.get(0).id();
+            if (mayPartition && recipient.leads()) {
+                nemesis.isolate(server(added), draws.between(SECOND, 4 * SECOND));
             }
-            world.in(draws.logUniform(SECOND / 50, SECOND), () -> meanwhile(adminAction, newcomer, draws));
+            world.in(draws.logUniform(SECOND / 50, SECOND), () -> changeDuringCatchUp(adminAction, added, draws));
         }
         if (draws.chance(0.4)) {
             boolean sameServer = draws.chance(0.3);
             world.in(
                     draws.logUniform(SECOND / 1_000, 5 * SECOND),
-                    () -> (sameServer ? Optional.of(asked) : nemesis.leader())
+                    () -> (sameServer ? Optional.of(recipient) : nemesis.leader())
                             .ifPresent(server -> repeat(change, server)));
         }
     }
@@ -84,21 +84,21 @@ final class FollowUps {
     }
 
     /** While the newcomer is a learner, removes it, readdresses it, or removes another member ahead of it. */
-    private void meanwhile(AdminAction adminAction, NodeId newcomer, Draws draws) {
+    private void changeDuringCatchUp(AdminAction adminAction, NodeId added, Draws draws) {
         Optional<SimulatedServer> leader = nemesis.leader();
-        Optional<Membership> now =
+        Optional<Membership> current =
                 leader.flatMap(SimulatedServer::node).map(node -> node.status().membership());
-        if (now.isEmpty() || !now.get().isLearner(newcomer)) {
+        if (current.isEmpty() || !current.get().isLearner(added)) {
             return;
         }
-        TargetMembership intended = new TargetMembership(now.get());
+        TargetMembership intended = new TargetMembership(current.get());
         List<NodeId> voters = List.copyOf(intended.voters());
         int kind = draws.nextInt(3);
         if (kind == 0) {
-            intended.remove(newcomer);
+            intended.remove(added);
         } else if (kind == 1) {
-            String address = SimulatedNetwork.address((int) newcomer.value(), adminAction.number() * 10 + 8);
-            intended.alter(intended.member(newcomer).withAddress(address));
+            String address = SimulatedNetwork.address((int) added.value(), adminAction.number() * 10 + 8);
+            intended.alter(intended.member(added).withAddress(address));
         } else {
             intended.remove(voters.get(draws.nextInt(voters.size())));
         }
@@ -111,8 +111,8 @@ final class FollowUps {
 
     private void repeat(MembershipChange change, SimulatedServer server) {
         server.node().ifPresent(node -> {
-            resultChecks.onRepeated(change);
-            TargetMembership intended = new TargetMembership(node.status().membership()).finish(change);
+            resultChecks.onRetried(change);
+            TargetMembership intended = new TargetMembership(node.status().membership()).withRemainingSteps(change);
             ensure(change, intended, server, Counter.CHANGES_REPEATED);
         });
     }
@@ -123,16 +123,16 @@ final class FollowUps {
         if (ended
                 || node.isEmpty()
                 || target.isEmpty()
-                || !nemesis.supervisor().integrity().canBecome(target.get())) {
+                || !nemesis.supervisor().integrity().canProgressWith(target.get())) {
             return;
         }
         long committedIndex = tracker.committedIndex();
         List<Member> wiped = wiped(newVoters(change));
-        String what = "ensure " + change.steps();
-        world.log("operator", () -> "asks " + server + " to " + what);
+        String description = "ensure " + change.steps();
+        world.log("operator", () -> "asks " + server + " to " + description);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
-        Request request = Request.of(what, asked -> reply, target, Set.of(), true);
-        resultChecks.ask(request, server, node.get(), done -> {
+        AdminRequest request = AdminRequest.of(description, ignored -> reply, target, Set.of(), true);
+        resultChecks.send(request, server, node.get(), done -> {
             if (done) {
                 check(change, reply.join(), committedIndex, wiped);
                 nemesis.supervisor().counters().onFollowUp(counter);
@@ -144,25 +144,26 @@ final class FollowUps {
     private List<Member> wiped(List<Member> members) {
         return members.stream()
                 .flatMap(member -> tracker.committed().member(member.id()).stream())
-                .filter(known -> known.storeId() != 0 && server(known.id()).wasWiped())
-                .filter(known -> known.storeId() != server(known.id()).storeId())
+                .filter(recorded ->
+                        recorded.storeId() != 0 && server(recorded.id()).wasWiped())
+                .filter(recorded -> recorded.storeId() != server(recorded.id()).storeId())
                 .toList();
     }
 
-    private void check(MembershipChange change, Membership got, long committedIndex, List<Member> wiped) {
+    private void check(MembershipChange change, Membership result, long committedIndex, List<Member> wiped) {
         String description = "an operator was told that " + change.steps() + " is made";
-        if (!tracker.wasCommittedSince(got, committedIndex)) {
-            throw new Violation("R6", description + " by " + got + ", which was out of date before the request");
+        if (!tracker.wasCommittedSince(result, committedIndex)) {
+            throw new Violation("R6", description + " by " + result + ", which was out of date before the request");
         }
-        if (!new TargetMembership(got)
-                .finish(change)
+        if (!new TargetMembership(result)
+                .withRemainingSteps(change)
                 .target()
-                .filter(wanted -> TargetMembership.isFulfilledBy(wanted, got))
+                .filter(target -> TargetMembership.isFulfilledBy(target, result))
                 .isPresent()) {
-            throw new Violation("R6", description + ", but got " + got);
+            throw new Violation("R6", description + ", but got " + result);
         }
         for (Member lost : wiped) {
-            if (got.storeOf(lost.id()) == lost.storeId()) {
+            if (result.storeOf(lost.id()) == lost.storeId()) {
                 throw new Violation("R6", description + ", but " + lost.id() + " had lost its disk and cannot vote");
             }
         }

@@ -28,8 +28,8 @@ final class IllegalRequests {
     }
 
     /** Returns one request, or none if the drawn kind does not apply to this membership. */
-    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
-        return draws.nextInt(3) > 0 ? change(adminAction, status, draws) : other(adminAction, status, draws);
+    List<AdminRequest> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
+        return draws.nextInt(3) > 0 ? change(adminAction, status, draws) : otherRequest(adminAction, status, draws);
     }
 
     /**
@@ -37,21 +37,21 @@ final class IllegalRequests {
      * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the
      * loss.
      */
-    static Optional<Request> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
-        Membership now = leader.membership();
+    static Optional<AdminRequest> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
+        Membership current = leader.membership();
         NodeId self = leader.identity().node();
-        boolean isKnown = leader.term() == term && now.storeOf(lost.peer()) == lost.knownStoreId();
+        boolean isKnown = leader.term() == term && current.storeOf(lost.peer()) == lost.knownStoreId();
         if (!isKnown
-                || !now.isVoter(lost.peer())
-                || !now.isVoter(self)
-                || now.voters().size() < 3) {
+                || !current.isVoter(lost.peer())
+                || !current.isVoter(self)
+                || current.voters().size() < 3) {
             return Optional.empty();
         }
         MembershipChange change = MembershipChange.begin();
-        for (NodeId id : now.voters()) {
+        for (NodeId id : current.voters()) {
             change = id.equals(self) || id.equals(lost.peer()) ? change : change.remove(id);
         }
-        List<Request> request = refused(
+        List<AdminRequest> request = refused(
                 "remove all others, though " + lost.peer() + " lost its data",
                 change,
                 leader,
@@ -59,23 +59,26 @@ final class IllegalRequests {
         return request.stream().findFirst();
     }
 
-    private List<Request> change(AdminAction adminAction, RaftStatus status, Draws draws) {
-        Membership now = status.membership();
+    private List<AdminRequest> change(AdminAction adminAction, RaftStatus status, Draws draws) {
+        Membership current = status.membership();
         MembershipChange change = MembershipChange.begin();
         NodeId nonMember = new NodeId(UNKNOWN_ID);
-        NodeId voter = any(List.copyOf(now.voters()), draws);
+        NodeId voter = any(List.copyOf(current.voters()), draws);
         return switch (draws.nextInt(8)) {
             case 0 -> {
                 MembershipChange all = change;
-                for (NodeId id : now.voters()) {
+                for (NodeId id : current.voters()) {
                     all = draws.nextBoolean() ? all.remove(id) : all.demote(id);
                 }
                 yield refused("remove every voter", all, status, ChangeRefusal.LAST_VOTER);
             }
             case 1 -> {
-                Member again = new Member(voter, fresh(voter, adminAction));
+                Member duplicate = new Member(voter, unusedAddress(voter, adminAction));
                 yield refused(
-                        "add " + voter + " once more", change.addVoter(again), status, ChangeRefusal.ALREADY_A_MEMBER);
+                        "add " + voter + " once more",
+                        change.addVoter(duplicate),
+                        status,
+                        ChangeRefusal.ALREADY_A_MEMBER);
             }
             case 2 -> withAddressInUse(status, voter);
             case 3 -> refused("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
@@ -83,28 +86,28 @@ final class IllegalRequests {
             case 5 -> refused("remove a non-member", change.remove(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
             case 6 -> refused("change nothing", change, status, ChangeRefusal.NOTHING_TO_CHANGE);
             default ->
-                now.learners().isEmpty()
+                current.learners().isEmpty()
                         ? List.of()
                         : refused(
                                 "demote a learner",
-                                change.demote(now.learners().first()),
+                                change.demote(current.learners().first()),
                                 status,
                                 ChangeRefusal.NOT_A_VOTER);
         };
     }
 
-    private List<Request> other(AdminAction adminAction, RaftStatus status, Draws draws) {
+    private List<AdminRequest> otherRequest(AdminAction adminAction, RaftStatus status, Draws draws) {
         NodeId voter = any(List.copyOf(status.membership().voters()), draws);
         return switch (draws.nextInt(4)) {
-            case 0 -> List.of(stale(status, voter, fresh(voter, adminAction)));
+            case 0 -> List.of(stale(status, voter, unusedAddress(voter, adminAction)));
             case 1 ->
-                List.of(Request.illegal(
+                List.of(AdminRequest.illegal(
                         "propose too much",
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.propose(new byte[maxCommandBytes + 1])));
             case 2 -> List.of(transferToNonVoter(status.membership(), draws));
             default ->
-                List.of(Request.illegal(
+                List.of(AdminRequest.illegal(
                         "transfer leadership to itself",
                         EnumSet.of(ChangeRefusal.ALREADY_LEADS, ChangeRefusal.NOT_A_MEMBER, ChangeRefusal.NOT_A_VOTER),
                         node -> node.transferLeadership(node.identity().node().value())));
@@ -112,15 +115,15 @@ final class IllegalRequests {
     }
 
     /** Returns an unused address. */
-    private static String fresh(NodeId id, AdminAction adminAction) {
+    private static String unusedAddress(NodeId id, AdminAction adminAction) {
         return SimulatedNetwork.address((int) id.value(), adminAction.number() * 10 + 9);
     }
 
-    private List<Request> withAddressInUse(RaftStatus status, NodeId another) {
-        Membership now = status.membership();
-        String taken = now.member(another).orElseThrow().address();
+    private List<AdminRequest> withAddressInUse(RaftStatus status, NodeId owner) {
+        Membership current = status.membership();
+        String taken = current.member(owner).orElseThrow().address();
         for (SimulatedServer server : servers) {
-            if (!now.contains(server.id())) {
+            if (!current.contains(server.id())) {
                 return refused(
                         "add " + server.id() + " at an address in use",
                         MembershipChange.begin().addLearner(new Member(server.id(), taken)),
@@ -135,34 +138,34 @@ final class IllegalRequests {
      * A request that must be refused for this reason, unless the membership has changed or a transient refusal comes
      * first.
      */
-    private static List<Request> refused(
-            String what, MembershipChange change, RaftStatus status, ChangeRefusal reason) {
+    private static List<AdminRequest> refused(
+            String description, MembershipChange change, RaftStatus status, ChangeRefusal reason) {
         if (status.membership().isJoint()) {
             return List.of();
         }
         MembershipChange checked = change.onlyIfAt(status.membershipIndex());
-        return List.of(Request.illegal(
-                what, EnumSet.of(reason), node -> node.membership().change(checked)));
+        return List.of(AdminRequest.illegal(
+                description, EnumSet.of(reason), node -> node.membership().change(checked)));
     }
 
-    private static Request stale(RaftStatus status, NodeId voter, String fresh) {
+    private static AdminRequest stale(RaftStatus status, NodeId voter, String address) {
         long index = status.membershipIndex() + 1_000_000;
         MembershipChange change = MembershipChange.begin()
-                .alter(status.membership().member(voter).orElseThrow().withAddress(fresh))
+                .alter(status.membership().member(voter).orElseThrow().withAddress(address))
                 .onlyIfAt(index);
-        return Request.illegal(
+        return AdminRequest.illegal(
                         "move " + voter + " if the membership is that of " + index,
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.membership().change(change))
-                .tagged(fresh);
+                .tagged(address);
     }
 
-    private static Request transferToNonVoter(Membership now, Draws draws) {
-        boolean learner = !now.learners().isEmpty() && draws.nextBoolean();
-        long id = learner ? now.learners().first().value() : UNKNOWN_ID;
+    private static AdminRequest transferToNonVoter(Membership current, Draws draws) {
+        boolean learner = !current.learners().isEmpty() && draws.nextBoolean();
+        long id = learner ? current.learners().first().value() : UNKNOWN_ID;
         return learner
-                ? Request.plain("transfer leadership to the learner " + id, node -> node.transferLeadership(id))
-                : Request.illegal(
+                ? AdminRequest.plain("transfer leadership to the learner " + id, node -> node.transferLeadership(id))
+                : AdminRequest.illegal(
                         "transfer leadership to a non-member",
                         EnumSet.of(ChangeRefusal.NOT_A_MEMBER),
                         node -> node.transferLeadership(id));

@@ -28,11 +28,11 @@ import java.util.function.Supplier;
  * partitioned. It must elect a leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then
  * stay in place although the partitioned servers keep campaigning (L4). Next all servers return, converge, and complete
  * every pending request. Finally, a server that receives no messages must not depose the leader, and the cluster must
- * survive the loss of a minority ({@link MinorityRules}).
+ * survive the loss of a minority ({@link MinorityChecks}).
  */
 final class LivenessPhase {
 
-    static final int BOUND = 20; // in maximum election timeouts
+    static final int BOUND_IN_TIMEOUTS = 20; // in maximum election timeouts
     private static final long LONGEST_STALL_NANOS = 10_000_000_000L;
     private static final int STABLE_TIMEOUTS = 50;
     private static final int REQUESTS_TO_SERVE = 10;
@@ -48,7 +48,7 @@ final class LivenessPhase {
         this.run = run;
         supervisor = run.nemesis().supervisor();
         integrity = supervisor.integrity();
-        boundNanos = BOUND * run.plan().electionTimeoutMaxNanos();
+        boundNanos = BOUND_IN_TIMEOUTS * run.plan().electionTimeoutMaxNanos();
         draws = Draws.stream(run.plan().seed(), "peace");
     }
 
@@ -62,24 +62,24 @@ final class LivenessPhase {
         }
         isolateCore();
         run.clients().forEach(client -> client.directTo(core));
-        elect();
-        serve();
+        requireLeader();
+        requireService();
         requireConvergence(() -> membersOf(core), "the core");
         if (run.plan().timing().checksStability()
                 && run.plan().config().preVote()
                 && run.plan().config().checkQuorum()) {
             awaitDisks(core);
-            elect();
+            requireLeader();
             sendFalseDeathReports(leader().orElseThrow(() -> new Violation("L4", "the leader is gone")));
-            stayStableOnceDelaysEnd();
+            requireStableAfterDelays();
         }
         heal();
-        MinorityRules minority = new MinorityRules(run, boundNanos);
+        MinorityChecks minority = new MinorityChecks(run, boundNanos);
         minority.checkOnCleanHealth();
         requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
-        requireAllAnswered();
+        requireAllCompleted();
         if (draws.chance(0.2)) {
-            stayDespiteDisruptiveServer();
+            requireStableDespiteDisruption();
             run.network().endFaults();
             run.clients().forEach(SimulatedClient::start);
         }
@@ -135,9 +135,9 @@ final class LivenessPhase {
     }
 
     /** Those of these servers that are current members. */
-    private List<SimulatedServer> membersOf(List<SimulatedServer> some) {
+    private List<SimulatedServer> membersOf(List<SimulatedServer> among) {
         Membership membership = run.tracker().committed();
-        return some.stream().filter(server -> membership.contains(server.id())).toList();
+        return among.stream().filter(server -> membership.contains(server.id())).toList();
     }
 
     /**
@@ -145,19 +145,19 @@ final class LivenessPhase {
      * only with CheckQuorum.
      */
     private void isolateCore() {
-        boolean deaf = mayKeepSending();
-        Cut cut = new Cut(deaf ? Fault.DEAFNESS : Fault.SPLIT, core.get(0)::leads);
+        boolean canSend = mayKeepSending();
+        Cut cut = new Cut(canSend ? Fault.DEAFNESS : Fault.SPLIT, core.get(0)::leads);
         for (SimulatedServer server : run.servers()) {
             boolean isInCore = core.contains(server);
             if (!isInCore && server.isUp() && draws.nextBoolean()) {
-                supervisor.abandon(server);
+                supervisor.stopIndefinitely(server);
             } else if (isInCore) {
-                supervisor.bringBack(server);
+                supervisor.restart(server);
             }
             for (SimulatedServer other : run.servers()) {
                 if (core.contains(other) && !isInCore) {
                     cut.add(SimulatedNetwork.link(other.number(), server.number()));
-                    if (!deaf) {
+                    if (!canSend) {
                         cut.add(SimulatedNetwork.link(server.number(), other.number()));
                     }
                 }
@@ -178,20 +178,20 @@ final class LivenessPhase {
      * a higher priority than the others: each grants it a vote and resets its election timer.
      */
     private boolean mayKeepSending() {
-        Set<ActionKind> acts = run.plan().operatorProfile().actionKinds();
-        boolean prioritiesMayDiffer = acts.contains(ActionKind.PRIORITIZE)
-                || acts.contains(ActionKind.SEVERAL)
-                || acts.contains(ActionKind.ILLEGAL);
+        Set<ActionKind> kinds = run.plan().operatorProfile().actionKinds();
+        boolean prioritiesMayDiffer = kinds.contains(ActionKind.PRIORITIZE)
+                || kinds.contains(ActionKind.SEVERAL)
+                || kinds.contains(ActionKind.ILLEGAL);
         return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !prioritiesMayDiffer);
     }
 
-    private void elect() {
-        require("L1", run.passUntil(() -> leader().isPresent(), boundNanos), "no leader is elected");
+    private void requireLeader() {
+        require("L1", run.advanceUntil(() -> leader().isPresent(), boundNanos), "no leader is elected");
     }
 
     /** Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long. */
     private void awaitDisks(Collection<SimulatedServer> servers) {
-        run.passUntil(() -> servers.stream().noneMatch(SimulatedServer::isStalled), LONGEST_STALL_NANOS);
+        run.advanceUntil(() -> servers.stream().noneMatch(SimulatedServer::isStalled), LONGEST_STALL_NANOS);
     }
 
     private Optional<SimulatedServer> leader() {
@@ -199,11 +199,11 @@ final class LivenessPhase {
     }
 
     /** Restarts the clients and directs them to the core, which must serve them. */
-    private void serve() {
+    private void requireService() {
         OutcomeCounts answers = run.workload().ledger().outcomes();
         long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
         long reads = answers.of(OutcomeCounts.Kind.READ) + REQUESTS_TO_SERVE;
-        boolean served = run.passUntil(
+        boolean served = run.advanceUntil(
                 () -> answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) >= writes
                         && answers.of(OutcomeCounts.Kind.READ) >= reads,
                 boundNanos);
@@ -213,8 +213,8 @@ final class LivenessPhase {
     /** Checks that these servers converge on the same applied index and state. */
     private void requireConvergence(Supplier<List<SimulatedServer>> all, String actor) {
         run.clients().forEach(SimulatedClient::stop);
-        boolean agreed = run.passUntil(() -> haveAllApplied(all.get()), boundNanos);
-        require("L3", agreed, actor + " does not converge, " + describeProgress(all.get()));
+        boolean converged = run.advanceUntil(() -> haveAllApplied(all.get()), boundNanos);
+        require("L3", converged, actor + " does not converge, " + describeProgress(all.get()));
         require("L5", !run.tracker().committed().isJoint(), "a joint membership is not left");
         Object state = null;
         for (SimulatedServer server : all.get()) {
@@ -282,7 +282,7 @@ final class LivenessPhase {
      * A clogged link can deliver a reply of a higher term long after the faults end, which rightly deposes the leader (thesis,
      * section 3.3). The whole period then starts again with the next leader.
      */
-    private void stayStableOnceDelaysEnd() {
+    private void requireStableAfterDelays() {
         while (true) {
             SimulatedServer leader = leader().orElseThrow(() -> new Violation("L4", "the leader is gone"));
             long term = leader.term();
@@ -291,20 +291,20 @@ final class LivenessPhase {
                 requireStable(leader, term, changed);
                 return;
             }
-            elect();
+            requireLeader();
         }
     }
 
     /** Checks that the leader stays in place while servers that cannot receive keep requesting votes. */
-    private void stayStable(SimulatedServer leader) {
+    private void requireStableLeader(SimulatedServer leader) {
         long term = leader.term();
         requireStable(leader, term, losesLeadership(leader));
     }
 
     private boolean losesLeadership(SimulatedServer leader) {
         long term = leader.term();
-        long stable = STABLE_TIMEOUTS * run.plan().electionTimeoutMaxNanos();
-        return run.passUntil(() -> !leader.leads() || leader.term() != term, stable);
+        long stableNanos = STABLE_TIMEOUTS * run.plan().electionTimeoutMaxNanos();
+        return run.advanceUntil(() -> !leader.leads() || leader.term() != term, stableNanos);
     }
 
     private void requireStable(SimulatedServer leader, long term, boolean changed) {
@@ -315,19 +315,20 @@ final class LivenessPhase {
      * Checks that every request to a running node has completed, now that the servers have converged. Removed servers
      * are exempt, because they never learn the outcome.
      */
-    private void requireAllAnswered() {
+    private void requireAllCompleted() {
         run.clients().forEach(SimulatedClient::stop);
         List<SimulatedServer> all = membersOf(supervisor.startable());
-        BooleanSupplier allAnswered =
-                () -> run.clients().stream().noneMatch(client -> client.isWaitingFor(membersOf(all)));
-        boolean answered = run.passUntil(allAnswered, boundNanos);
-        if (!answered) {
+        BooleanSupplier allCompleted =
+                () -> run.clients().stream().noneMatch(client -> client.hasPendingRequestOn(membersOf(all)));
+        boolean completed = run.advanceUntil(allCompleted, boundNanos);
+        if (!completed) {
             run.workload().abandonPending(); // a session's answer may have to come from another server, which is gone
-            answered = run.passUntil(allAnswered, boundNanos);
+            completed = run.advanceUntil(allCompleted, boundNanos);
         }
-        require("A1", answered, "a client request never completes");
-        boolean adminAnswered = run.passUntil(() -> !run.operator().isWaitingFor(membersOf(all)), boundNanos);
-        require("A1", adminAnswered, "an admin request never completes");
+        require("A1", completed, "a client request never completes");
+        boolean adminCompleted =
+                run.advanceUntil(() -> !run.operator().hasPendingRequestOn(membersOf(all)), boundNanos);
+        require("A1", adminCompleted, "an admin request never completes");
         run.clients().forEach(SimulatedClient::start);
     }
 
@@ -335,11 +336,11 @@ final class LivenessPhase {
      * Checks that a server that cannot receive does not depose the leader. The clients are idle, so its log stays up to
      * date and is no reason to refuse it a vote.
      */
-    private void stayDespiteDisruptiveServer() {
+    private void requireStableDespiteDisruption() {
         run.clients().forEach(SimulatedClient::stop);
         require(
                 "L3",
-                run.passUntil(() -> haveAllApplied(membersOf(supervisor.startable())), boundNanos),
+                run.advanceUntil(() -> haveAllApplied(membersOf(supervisor.startable())), boundNanos),
                 "the servers do not converge even with idle clients");
         awaitDisks(supervisor.startable());
         Optional<SimulatedServer> leader = run.nemesis().leader();
@@ -349,17 +350,17 @@ final class LivenessPhase {
         if (leader.isEmpty() || others.isEmpty() || !guardsAgainstDisruption) {
             return;
         }
-        SimulatedServer deaf = others.get(draws.nextInt(others.size()));
-        if (!canProgressWithout(deaf)) {
+        SimulatedServer disruptor = others.get(draws.nextInt(others.size()));
+        if (!canProgressWithout(disruptor)) {
             return;
         }
-        Cut cut = new Cut(Fault.DEAFNESS, deaf::leads);
+        Cut cut = new Cut(Fault.DEAFNESS, disruptor::leads);
         for (SimulatedServer other : run.servers()) {
-            cut.add(SimulatedNetwork.link(other.number(), deaf.number()));
+            cut.add(SimulatedNetwork.link(other.number(), disruptor.number()));
         }
         run.network().cut(cut);
-        run.world().log("recovery", () -> deaf + " no longer receives messages");
-        stayStable(leader.get());
+        run.world().log("recovery", () -> disruptor + " no longer receives messages");
+        requireStableLeader(leader.get());
     }
 
     private boolean canProgressWithout(SimulatedServer server) {
@@ -379,12 +380,12 @@ final class LivenessPhase {
         run.world().log("recovery", () -> "for all");
         run.network().endFaults();
         run.clients().forEach(SimulatedClient::directToAll);
-        supervisor.bringBack();
+        supervisor.restartAll();
     }
 
-    private void require(String invariant, boolean holds, String otherwise) {
+    private void require(String invariant, boolean holds, String message) {
         if (!holds) {
-            throw new Violation(invariant, otherwise + "; the core is " + idsOf(core));
+            throw new Violation(invariant, message + "; the core is " + idsOf(core));
         }
     }
 

@@ -35,12 +35,12 @@ final class MembershipTracker {
     /** A membership and its log index. */
     record IndexedMembership(long index, Membership membership) {}
 
-    private record Written(long number, IndexedMembership inEffect, long lastIndex) {}
+    private record UnsyncedWrite(long number, IndexedMembership inEffect, long lastIndex) {}
 
     /** The memberships in one server's log. */
     private static final class Log {
         private final NavigableMap<Long, Membership> memberships = new TreeMap<>();
-        private final Deque<Written> unsynced = new ArrayDeque<>();
+        private final Deque<UnsyncedWrite> unsynced = new ArrayDeque<>();
         private Optional<IndexedMembership> durable = Optional.empty();
         private boolean hasEntries;
     }
@@ -49,7 +49,7 @@ final class MembershipTracker {
     // every uncommitted membership ever appended
     private final SortedMap<Long, List<Membership>> uncommitted = new TreeMap<>();
     private final NavigableMap<Long, Membership> committed = new TreeMap<>();
-    private Supplier<List<Membership>> intended = List::of;
+    private Supplier<List<Membership>> requested = List::of;
     private final Set<String> addresses = new TreeSet<>(); // every address ever appended
     private final SortedMap<NodeId, Long> ledTerms = new TreeMap<>();
     private long commitIndex;
@@ -110,7 +110,9 @@ final class MembershipTracker {
             log.memberships.put(index, core.membership());
         }
         if (ready.mustSync()) {
-            last(log).ifPresent(placed -> log.unsynced.add(new Written(ready.number(), placed, ready.lastIndex())));
+            last(log)
+                    .ifPresent(
+                            latest -> log.unsynced.add(new UnsyncedWrite(ready.number(), latest, ready.lastIndex())));
         }
         if (ready.commitIndex() > commitIndex) {
             onCommitted(log, ready.commitIndex());
@@ -153,15 +155,15 @@ final class MembershipTracker {
     void onDurable(NodeId id, long number) {
         Log log = log(id);
         while (!log.unsynced.isEmpty() && log.unsynced.peek().number <= number) {
-            Written written = log.unsynced.remove();
+            UnsyncedWrite written = log.unsynced.remove();
             log.durable = Optional.of(written.inEffect);
             log.hasEntries |= written.lastIndex > 0;
         }
     }
 
     /** Sets the source of the requested memberships that may still be appended. */
-    void intended(Supplier<List<Membership>> targets) {
-        intended = targets;
+    void setRequestedMemberships(Supplier<List<Membership>> targets) {
+        requested = targets;
     }
 
     // --- queries ---
@@ -196,9 +198,9 @@ final class MembershipTracker {
         List<Membership> possible = new ArrayList<>();
         possible.add(committed());
         uncommitted.values().forEach(possible::addAll);
-        possible.addAll(intended.get());
+        possible.addAll(requested.get());
         for (Membership membership : List.copyOf(possible)) {
-            possible.addAll(withVotesGivenBack(membership));
+            possible.addAll(afterAutomaticPromotions(membership));
         }
         return possible;
     }
@@ -207,18 +209,18 @@ final class MembershipTracker {
      * Adds the memberships that arise as the leader automatically promotes, one by one, the voters that it demoted for
      * a lost disk.
      */
-    private List<Membership> withVotesGivenBack(Membership membership) {
+    private List<Membership> afterAutomaticPromotions(Membership membership) {
         List<Membership> all = new ArrayList<>(List.of(membership));
         for (NodeId id : membership.learners()) {
-            boolean hasVoted = committed.values().stream().anyMatch(earlier -> earlier.isVoter(id));
-            if (hasVoted && !membership.isJoint()) {
-                List.copyOf(all).forEach(before -> all.add(withVoteOf(id, before)));
+            boolean wasVoter = committed.values().stream().anyMatch(earlier -> earlier.isVoter(id));
+            if (wasVoter && !membership.isJoint()) {
+                List.copyOf(all).forEach(before -> all.add(withPromoted(id, before)));
             }
         }
         return all.subList(1, all.size());
     }
 
-    private static Membership withVoteOf(NodeId learner, Membership membership) {
+    private static Membership withPromoted(NodeId learner, Membership membership) {
         SortedSet<NodeId> voters = new TreeSet<>(membership.voters());
         SortedSet<NodeId> learners = new TreeSet<>(membership.learners());
         voters.add(learner);
@@ -237,12 +239,12 @@ final class MembershipTracker {
     }
 
     /** The latest term in which this server has led; 0 if it never has. */
-    long lastLed(NodeId id) {
+    long lastTermLed(NodeId id) {
         return ledTerms.getOrDefault(id, 0L);
     }
 
     /** Whether a server has appended no entry since its disk was last empty. */
-    boolean isBlank(NodeId id) {
+    boolean hasEmptyLog(NodeId id) {
         Log log = logs.get(id);
         return log == null || !log.hasEntries;
     }
@@ -251,7 +253,7 @@ final class MembershipTracker {
      * Whether every possible candidate has durably stored a committed membership that records this server's store id.
      * If so, a second vote that the server casts after losing its disk cannot elect a leader.
      */
-    boolean isKnownToAll(NodeId id) {
+    boolean isStoreRecordedByAll(NodeId id) {
         for (var entry : logs.entrySet()) {
             Optional<IndexedMembership> durable = entry.getValue().durable;
             boolean mayRequestItsVote = !entry.getKey().equals(id)

@@ -38,11 +38,11 @@ final class Nemesis {
     private final Draws draws;
     private final Draws leasePauses;
     private Optional<FigureEight> figureEight = Optional.empty();
-    private long huntUntilNanos;
-    private long relaysUntilNanos;
+    private long attackLeadersUntilNanos;
+    private long isolateAfterCommitUntilNanos;
     private int scheduledFaults;
     private boolean ended;
-    private BiConsumer<SimulatedServer, Draws> flood = (server, chance) -> {};
+    private BiConsumer<SimulatedServer, Draws> flood = (server, faultDraws) -> {};
 
     Nemesis(
             World world,
@@ -72,7 +72,7 @@ final class Nemesis {
         return scheduledFaults;
     }
 
-    void begin(List<ScheduledFault> planned) {
+    void start(List<ScheduledFault> planned) {
         for (ScheduledFault scheduled : planned) {
             world.in(scheduled.atNanos() - world.nowNanos(), () -> inject(scheduled));
         }
@@ -87,8 +87,8 @@ final class Nemesis {
     }
 
     /** Sets the action that floods a partitioned leader with requests. */
-    void floodWith(BiConsumer<SimulatedServer, Draws> clients) {
-        flood = clients;
+    void floodWith(BiConsumer<SimulatedServer, Draws> action) {
+        flood = action;
     }
 
     /** Partitions a server in both directions for the given time. */
@@ -100,9 +100,9 @@ final class Nemesis {
     }
 
     /** Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects. */
-    private void flood(SimulatedServer victim, Draws chance) {
-        if (victim.leads() && chance.chance(0.7)) {
-            flood.accept(victim, chance);
+    private void flood(SimulatedServer victim, Draws faultDraws) {
+        if (victim.leads() && faultDraws.chance(0.7)) {
+            flood.accept(victim, faultDraws);
         }
     }
 
@@ -116,44 +116,45 @@ final class Nemesis {
         }
         scheduledFaults++;
         world.log("nemesis", scheduled::toString);
-        Draws chance = new Draws(scheduled.seed());
+        Draws faultDraws = new Draws(scheduled.seed());
         if (scheduled.fault().isPartition()) {
-            Cut cut = partitions.begin(scheduled, victim, chance);
+            Cut cut = partitions.begin(scheduled, victim, faultDraws);
             requireToStepDown(victim, cut);
-            flood(victim, chance);
+            flood(victim, faultDraws);
             return;
         }
         switch (scheduled.fault()) {
             case HUNT -> {
-                huntUntilNanos = world.nowNanos() + scheduled.durationNanos();
+                attackLeadersUntilNanos = world.nowNanos() + scheduled.durationNanos();
                 leader().ifPresent(this::onLeader);
             }
             case FIGURE_8 -> beginFigureEight();
-            case OVERSLEEP -> leader().ifPresent(leader -> oversleep(leader, scheduled.durationNanos()));
+            case OVERSLEEP -> leader().ifPresent(leader -> pauseThroughSeveralTerms(leader, scheduled.durationNanos()));
             case PAUSE -> victim.pause(scheduled.durationNanos());
             case STALL -> {
                 victim.stall(scheduled.durationNanos());
                 if (victim.leads()
-                        && chance.nextBoolean()) { // so that it has a successor before its own entries are written
+                        && faultDraws.nextBoolean()) { // so that it has a successor before its own entries are written
                     partitions.isolate(victim, scheduled.durationNanos() / 2);
-                } else if (!victim.leads() && chance.chance(0.8)) {
-                    leader().ifPresent(leader -> leaveTo(victim, leader, scheduled.durationNanos(), chance));
+                } else if (!victim.leads() && faultDraws.chance(0.8)) {
+                    leader().ifPresent(leader -> connectOnlyTo(victim, leader, scheduled.durationNanos(), faultDraws));
                 }
             }
             case CLOG ->
                 network.clog(
-                        SimulatedNetwork.link(victim.number(), another(victim, chance)), scheduled.durationNanos());
+                        SimulatedNetwork.link(victim.number(), otherServer(victim, faultDraws)),
+                        scheduled.durationNanos());
             case FALSE_ALARM ->
                 network.reportUnreachable(
                         victim.number(),
-                        servers.get(another(victim, chance) - 1).id());
+                        servers.get(otherServer(victim, faultDraws) - 1).id());
             case FALSE_DEATH -> {
-                SimulatedServer other = servers.get(another(victim, chance) - 1);
+                SimulatedServer other = servers.get(otherServer(victim, faultDraws) - 1);
                 network.reportGone(
                         victim.number(),
-                        chance.chance(0.8) ? leader().orElse(other).id() : other.id());
+                        faultDraws.chance(0.8) ? leader().orElse(other).id() : other.id());
             }
-            default -> takeDown(scheduled, victim, chance);
+            default -> takeDown(scheduled, victim, faultDraws);
         }
     }
 
@@ -161,14 +162,14 @@ final class Nemesis {
      * Leaves a leader connected to one follower only, and stalls its disk. The next leader's overwrites then queue
      * behind the stalled write.
      */
-    private void leaveTo(SimulatedServer last, SimulatedServer leader, long nanos, Draws chance) {
-        partitions.leaveTo(last, leader, nanos);
-        world.in(SECOND / 100, () -> flood(leader, chance)); // once the disk is busy
+    private void connectOnlyTo(SimulatedServer follower, SimulatedServer leader, long nanos, Draws faultDraws) {
+        partitions.connectOnlyTo(follower, leader, nanos);
+        world.in(SECOND / 100, () -> flood(leader, faultDraws)); // once the disk is busy
     }
 
-    private void oversleep(SimulatedServer leader, long nanos) {
-        boolean relays = draws.chance(0.7);
-        if (!relays) {
+    private void pauseThroughSeveralTerms(SimulatedServer leader, long nanos) {
+        boolean afterCommit = draws.chance(0.7);
+        if (!afterCommit) {
             servers.get(draws.nextInt(servers.size()))
                     .stall(nanos); // that server then writes the entries of all these leaders in one batch
         }
@@ -176,8 +177,8 @@ final class Nemesis {
         world.in(SECOND / 3, () -> {
             if (!ended && leader.isUp()) {
                 leader.pause(nanos);
-                huntUntilNanos = world.nowNanos() + nanos;
-                relaysUntilNanos = relays ? huntUntilNanos : 0;
+                attackLeadersUntilNanos = world.nowNanos() + nanos;
+                isolateAfterCommitUntilNanos = afterCommit ? attackLeadersUntilNanos : 0;
             }
         });
     }
@@ -186,13 +187,14 @@ final class Nemesis {
      * Takes out the next leader once a follower knows that the first entry of its term is committed. The leader after
      * it then sends that commit index to the paused server, which has received only that entry.
      */
-    private void relay(SimulatedServer leader, long term, long before, long untilNanos) {
+    private void isolateAfterFirstCommit(SimulatedServer leader, long term, long oldCommitIndex, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
-        boolean isKnown = servers.stream().anyMatch(other -> !other.equals(leader) && committed(other) > before);
-        if (leads && isKnown) {
+        boolean followerKnowsCommit =
+                servers.stream().anyMatch(other -> !other.equals(leader) && committed(other) > oldCommitIndex);
+        if (leads && followerKnowsCommit) {
             partitions.isolate(leader, 3 * SECOND);
         } else if (leads && world.nowNanos() < untilNanos) {
-            world.in(POLL_NANOS, () -> relay(leader, term, before, untilNanos));
+            world.in(POLL_NANOS, () -> isolateAfterFirstCommit(leader, term, oldCommitIndex, untilNanos));
         }
     }
 
@@ -238,10 +240,10 @@ final class Nemesis {
         SimulatedServer leader = null;
         long term = 0;
         for (SimulatedServer server : servers) {
-            long its = server.leads() ? server.term() : 0;
-            if (its > term) {
+            long serverTerm = server.leads() ? server.term() : 0;
+            if (serverTerm > term) {
                 leader = server;
-                term = its;
+                term = serverTerm;
             }
         }
         return Optional.ofNullable(leader);
@@ -284,83 +286,86 @@ final class Nemesis {
             figureEight.get().onLeader(leader);
             return;
         }
-        if (!ended && world.nowNanos() < relaysUntilNanos) {
-            long untilNanos = relaysUntilNanos;
-            world.in(POLL_NANOS, () -> relay(leader, leader.term(), committed(leader), untilNanos)); // it knows by then
+        if (!ended && world.nowNanos() < isolateAfterCommitUntilNanos) {
+            long untilNanos = isolateAfterCommitUntilNanos;
+            world.in(
+                    POLL_NANOS,
+                    () -> isolateAfterFirstCommit(
+                            leader, leader.term(), committed(leader), untilNanos)); // it knows by then
             return;
         }
-        if (!ended && world.nowNanos() < huntUntilNanos) {
-            long atLarge = draws.logUniform(SECOND / 10_000, SECOND / 5);
+        if (!ended && world.nowNanos() < attackLeadersUntilNanos) {
+            long delayNanos = draws.logUniform(SECOND / 10_000, SECOND / 5);
             if (draws.chance(0.4)) { // so that its writes of several terms form one batch
                 servers.get(draws.nextInt(servers.size())).stall(draws.between(2 * SECOND, 5 * SECOND));
             }
             boolean crashes = draws.nextBoolean();
-            long away = draws.between(SECOND / 2, 3 * SECOND);
-            world.in(atLarge, () -> {
+            long outageNanos = draws.between(SECOND / 2, 3 * SECOND);
+            world.in(delayNanos, () -> {
                 if (ended || !leader.isUp()) {
                     return;
                 }
-                supervisor.staysDown(leader, away);
+                supervisor.setNextOutage(leader, outageNanos);
                 if (crashes && !leader.hasFailed()) {
                     supervisor.crash(leader, CrashModes.any(draws));
                 } else {
-                    partitions.isolate(leader, away);
+                    partitions.isolate(leader, outageNanos);
                 }
             });
         }
     }
 
     /** Draws the number of a different server, if there is one. */
-    private int another(SimulatedServer than, Draws chance) {
-        int drawn = 1 + chance.nextInt(servers.size());
-        return drawn == than.number() ? drawn % servers.size() + 1 : drawn;
+    private int otherServer(SimulatedServer excluded, Draws faultDraws) {
+        int drawn = 1 + faultDraws.nextInt(servers.size());
+        return drawn == excluded.number() ? drawn % servers.size() + 1 : drawn;
     }
 
     /** Crashes a server in the same way as a scheduled fault. */
-    void crash(SimulatedServer victim, long awayNanos, Draws chance) {
+    void crash(SimulatedServer victim, long outageNanos, Draws faultDraws) {
         if (!ended && canTakeDown(Fault.CRASH, victim)) {
-            supervisor.staysDown(victim, awayNanos);
-            supervisor.crash(victim, CrashModes.any(chance));
+            supervisor.setNextOutage(victim, outageNanos);
+            supervisor.crash(victim, CrashModes.any(faultDraws));
         }
     }
 
     /** Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss. */
     private boolean canTakeDown(Fault fault, SimulatedServer victim) {
         boolean wiped = fault == Fault.WIPE;
-        boolean waits = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
+        boolean blockedOnDisk = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
         DataIntegrity integrity = supervisor.integrity();
         return (wiped || (victim.isUp() && !victim.hasFailed()))
-                && !(plan.isGentle() && integrity.isEnoughDown())
-                && !waits
+                && !(plan.isGentle() && integrity.isAtFailureLimit())
+                && !blockedOnDisk
                 && (fault != Fault.BIT_ROT || integrity.canLose(victim))
                 && (!wiped || integrity.canBeWiped(victim));
     }
 
     /** Injects a fault that takes a server down, now or soon. */
-    private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws chance) {
-        supervisor.staysDown(victim, scheduled.durationNanos());
+    private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws faultDraws) {
+        supervisor.setNextOutage(victim, scheduled.durationNanos());
         if (!plan.isGentle() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
-            victim.diskFaults().failReception(true); // the victim will be behind when it returns
+            victim.diskFaults().failSnapshotReceipt(true); // the victim will be behind when it returns
         }
         switch (scheduled.fault()) {
-            case CRASH -> supervisor.crash(victim, CrashModes.any(chance));
+            case CRASH -> supervisor.crash(victim, CrashModes.any(faultDraws));
             case RESTART -> supervisor.close(victim);
             case POWER_CUT -> {
                 victim.diskFaults().cutPowerAfterHardState(); // that write may be a long time away
-                switch (chance.nextInt(5)) {
+                switch (faultDraws.nextInt(5)) {
                     case 0 -> victim.diskFaults().cutPowerInHardState();
                     case 1 -> victim.diskFaults().cutPowerInLog();
-                    default -> victim.diskFaults().cutPowerAfter(1 + chance.nextInt(12));
+                    default -> victim.diskFaults().cutPowerAfter(1 + faultDraws.nextInt(12));
                 }
             }
             case SYNC_FAILURE -> victim.diskFaults().failSync();
-            case IO_ERROR -> victim.diskFaults().failAfter(1 + chance.nextInt(12));
+            case IO_ERROR -> victim.diskFaults().failAfter(1 + faultDraws.nextInt(12));
             case DISK_FULL -> {
-                victim.limitDiskSpace(chance.nextInt(500));
+                victim.limitDiskSpace(faultDraws.nextInt(500));
                 world.in(scheduled.durationNanos(), victim::restoreDiskSpace);
             }
-            case BIT_ROT -> supervisor.rot(victim, chance);
-            case WIPE -> supervisor.wipe(victim, chance.nextBoolean());
+            case BIT_ROT -> supervisor.flipBit(victim, faultDraws);
+            case WIPE -> supervisor.wipe(victim, faultDraws.nextBoolean());
             default -> throw new IllegalStateException(scheduled + " is not known");
         }
     }

@@ -23,15 +23,15 @@ import java.util.Optional;
 final class Operator {
 
     private static final long SECOND = 1_000_000_000L;
-    private static final long PATIENCE_NANOS = 6 * SECOND;
+    private static final long TIMEOUT_NANOS = 6 * SECOND;
 
-    private record Waiting(AdminAction adminAction, long untilNanos) {}
+    private record WaitingAction(AdminAction adminAction, long untilNanos) {}
 
     /**
      * A fault that waits until a joint membership takes effect at the victim, or at a server that received it from the
      * victim.
      */
-    private record JointPhaseFault(int victim, boolean heard, long untilNanos, long soonNanos, Runnable what) {}
+    private record JointPhaseFault(int victim, boolean atFollower, long untilNanos, long delayNanos, Runnable action) {}
 
     private final World world;
     private final Nemesis nemesis;
@@ -39,11 +39,11 @@ final class Operator {
     private final List<SimulatedServer> servers;
     private final MembershipTracker tracker;
     private final AdminResultChecks resultChecks;
-    private final Requests requests;
+    private final AdminRequests requests;
     private final FollowUps followUps;
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final List<WaitingAction> waiting = new ArrayList<>();
     private final List<JointPhaseFault> awaitingJoint = new ArrayList<>();
-    private Optional<AdminAction> illegal = Optional.empty(); // the latest illegal action
+    private Optional<AdminAction> lastIllegalAction = Optional.empty(); // the latest illegal action
     private final boolean isGentle;
     private boolean ended;
 
@@ -56,7 +56,7 @@ final class Operator {
         this.tracker = tracker;
         isGentle = plan.isGentle();
         resultChecks = new AdminResultChecks(world, tracker, supervisor.counters()::onSnapshotRefused);
-        requests = new Requests(servers, supervisor, plan.config());
+        requests = new AdminRequests(servers, supervisor, plan.config());
         followUps = new FollowUps(
                 world,
                 nemesis,
@@ -64,10 +64,10 @@ final class Operator {
                 tracker,
                 resultChecks,
                 !isGentle && !plan.faults().isEmpty());
-        supervisor.onCrash(() -> onMoment(Trigger.AFTER_CRASH));
+        supervisor.onCrash(() -> onTrigger(Trigger.AFTER_CRASH));
     }
 
-    void begin(List<AdminAction> planned) {
+    void start(List<AdminAction> planned) {
         for (AdminAction adminAction : planned) {
             world.in(adminAction.atNanos() - world.nowNanos(), () -> onDue(adminAction));
         }
@@ -87,8 +87,8 @@ final class Operator {
     }
 
     /** Whether a request is pending on the current incarnation of one of these servers. */
-    boolean isWaitingFor(List<SimulatedServer> some) {
-        return resultChecks.areWaitingFor(some);
+    boolean hasPendingRequestOn(List<SimulatedServer> among) {
+        return resultChecks.hasPendingRequestOn(among);
     }
 
     /** Checks at the end of the run that no refused change was appended. */
@@ -103,7 +103,7 @@ final class Operator {
             return;
         }
         if (adminAction.trigger().waitsForEvent()) {
-            waiting.add(new Waiting(adminAction, world.nowNanos() + PATIENCE_NANOS));
+            waiting.add(new WaitingAction(adminAction, world.nowNanos() + TIMEOUT_NANOS));
         } else {
             run(adminAction);
         }
@@ -111,22 +111,24 @@ final class Operator {
 
     /** Called when a server becomes leader. */
     void onLeader() {
-        onMoment(Trigger.NEW_LEADER);
+        onTrigger(Trigger.NEW_LEADER);
     }
 
     /** Called when a snapshot chunk is sent. */
     void onSnapshotSent() {
-        onMoment(Trigger.INSTALLING);
+        onTrigger(Trigger.INSTALLING);
     }
 
     /** Called when the joint membership of a requested change takes effect at a server. */
     void onJoint(SimulatedServer server, boolean leads) {
-        for (JointPhaseFault one : List.copyOf(awaitingJoint)) {
-            boolean isIt = one.heard ? !leads && isLeader(one.victim) : one.victim == server.number() && leads;
-            if (isIt) {
-                awaitingJoint.remove(one);
-                if (world.nowNanos() <= one.untilNanos) {
-                    world.in(one.soonNanos, one.what);
+        for (JointPhaseFault pending : List.copyOf(awaitingJoint)) {
+            boolean matches = pending.atFollower
+                    ? !leads && isLeader(pending.victim)
+                    : pending.victim == server.number() && leads;
+            if (matches) {
+                awaitingJoint.remove(pending);
+                if (world.nowNanos() <= pending.untilNanos) {
+                    world.in(pending.delayNanos, pending.action);
                 }
             }
         }
@@ -137,8 +139,8 @@ final class Operator {
      * Until then, an operator that sends illegal requests tries to remove the intact voters.
      */
     void onStoreLost(SimulatedServer leader, Notice.StoreLost lost) {
-        if (illegal.isPresent() && !ended) {
-            AdminAction adminAction = illegal.get();
+        if (lastIllegalAction.isPresent() && !ended) {
+            AdminAction adminAction = lastIllegalAction.get();
             long term = leader.term();
             Draws draws = new Draws(adminAction.seed() + world.nowNanos());
             world.in(draws.logUniform(1_000, SECOND / 20), () -> removeIntactVoters(adminAction, leader, term, lost));
@@ -148,8 +150,8 @@ final class Operator {
     private void removeIntactVoters(AdminAction adminAction, SimulatedServer leader, long term, Notice.StoreLost lost) {
         if (leader.node().isPresent() && !ended) {
             RaftNode node = leader.node().get();
-            Optional<Request> request = IllegalRequests.removeIntactVoters(node.status(), term, lost);
-            request.ifPresent(illegalOne -> ask(adminAction, illegalOne, leader, node));
+            Optional<AdminRequest> request = IllegalRequests.removeIntactVoters(node.status(), term, lost);
+            request.ifPresent(removal -> send(adminAction, removal, leader, node));
         }
     }
 
@@ -157,16 +159,16 @@ final class Operator {
         return nemesis.leader().filter(leader -> leader.number() == number).isPresent();
     }
 
-    private void onMoment(Trigger moment) {
+    private void onTrigger(Trigger trigger) {
         if (waiting.isEmpty()) {
             return;
         }
-        for (Waiting one : List.copyOf(waiting)) {
-            if (one.adminAction.trigger() == moment) {
-                waiting.remove(one);
-                long delay = new Draws(one.adminAction.seed()).logUniform(1_000, SECOND / 20);
-                if (world.nowNanos() <= one.untilNanos) {
-                    world.in(delay, () -> run(one.adminAction));
+        for (WaitingAction pending : List.copyOf(waiting)) {
+            if (pending.adminAction.trigger() == trigger) {
+                waiting.remove(pending);
+                long delay = new Draws(pending.adminAction.seed()).logUniform(1_000, SECOND / 20);
+                if (world.nowNanos() <= pending.untilNanos) {
+                    world.in(delay, () -> run(pending.adminAction));
                 }
             }
         }
@@ -175,73 +177,73 @@ final class Operator {
     // --- actions ---
 
     private void run(AdminAction adminAction) {
-        Optional<SimulatedServer> asked = adminAction.target() == AdminAction.LEADER
+        Optional<SimulatedServer> recipient = adminAction.target() == AdminAction.LEADER
                 ? nemesis.leader()
                 : Optional.of(servers.get(adminAction.target() - 1));
-        Optional<RaftNode> node = asked.flatMap(SimulatedServer::node);
+        Optional<RaftNode> node = recipient.flatMap(SimulatedServer::node);
         if (ended || node.isEmpty()) {
             return;
         }
         Draws draws = new Draws(adminAction.seed());
         RaftStatus status = node.get().status();
-        for (Request request : requests.draw(adminAction, status, draws)) {
-            ask(adminAction, request, asked.get(), node.get());
-            prepare(request);
-            request.repeatable().ifPresent(change -> followUps.plan(adminAction, change, asked.get()));
+        for (AdminRequest request : requests.draw(adminAction, status, draws)) {
+            send(adminAction, request, recipient.get(), node.get());
+            startJoiningServers(request);
+            request.repeatable().ifPresent(change -> followUps.plan(adminAction, change, recipient.get()));
             if (adminAction.kind() == ActionKind.REPLACE && !isGentle) {
-                request.target().ifPresent(target -> leaveOneOut(adminAction, status, target));
+                request.target().ifPresent(target -> partitionOneVoter(adminAction, status, target));
             }
         }
-        illegal = adminAction.kind() == ActionKind.ILLEGAL ? Optional.of(adminAction) : illegal;
-        then(adminAction, asked.get(), draws);
+        lastIllegalAction = adminAction.kind() == ActionKind.ILLEGAL ? Optional.of(adminAction) : lastIllegalAction;
+        injectFaultAfter(adminAction, recipient.get(), draws);
     }
 
-    private void ask(AdminAction adminAction, Request request, SimulatedServer server, RaftNode node) {
-        world.log("operator", () -> adminAction.number() + ": asks " + server + " to " + request.what());
-        resultChecks.ask(request, server, node, done -> {
+    private void send(AdminAction adminAction, AdminRequest request, SimulatedServer server, RaftNode node) {
+        world.log("operator", () -> adminAction.number() + ": asks " + server + " to " + request.description());
+        resultChecks.send(request, server, node, done -> {
             if (done) {
-                after(request);
+                stopRemovedServers(request);
             }
         });
     }
 
     /** In some replacements one voter is partitioned throughout, and returns to a leader that it has never heard of. */
-    private void leaveOneOut(AdminAction adminAction, RaftStatus asked, Membership target) {
+    private void partitionOneVoter(AdminAction adminAction, RaftStatus status, Membership target) {
         Draws draws = Draws.stream(adminAction.seed(), "absence");
         List<NodeId> joining = new ArrayList<>(target.voters());
-        joining.removeIf(asked.membership()::contains);
+        joining.removeIf(status.membership()::contains);
         List<NodeId> staying = new ArrayList<>(target.voters());
         staying.removeIf(
-                id -> joining.contains(id) || id.equals(asked.identity().node()));
-        if (!asked.isLeader() || joining.isEmpty() || staying.isEmpty() || !draws.chance(0.4)) {
+                id -> joining.contains(id) || id.equals(status.identity().node()));
+        if (!status.isLeader() || joining.isEmpty() || staying.isEmpty() || !draws.chance(0.4)) {
             return;
         }
-        long away = draws.between(3 * SECOND, 8 * SECOND);
+        long outageNanos = draws.between(3 * SECOND, 8 * SECOND);
         nemesis.isolate(
-                servers.get((int) staying.get(draws.nextInt(staying.size())).value() - 1), away);
-        long newcomer = joining.get(0).value();
-        Request transfer =
-                Request.plain("transfer leadership to " + newcomer, node -> node.transferLeadership(newcomer));
+                servers.get((int) staying.get(draws.nextInt(staying.size())).value() - 1), outageNanos);
+        long newVoter = joining.get(0).value();
+        AdminRequest transfer =
+                AdminRequest.plain("transfer leadership to " + newVoter, node -> node.transferLeadership(newVoter));
         world.in(
-                away - SECOND,
+                outageNanos - SECOND,
                 () -> nemesis.leader()
                         .filter(leader -> !ended)
-                        .ifPresent(leader ->
-                                ask(adminAction, transfer, leader, leader.node().orElseThrow())));
+                        .ifPresent(leader -> send(
+                                adminAction, transfer, leader, leader.node().orElseThrow())));
     }
 
     /** Brings back the servers that are about to join. */
-    private void prepare(Request request) {
+    private void startJoiningServers(AdminRequest request) {
         Optional<Membership> target = request.target();
         for (SimulatedServer server : servers) {
             if (target.isPresent() && target.get().contains(server.id()) && !server.isUp()) {
-                world.in(SECOND / 10, () -> supervisor.bringBack(server));
+                world.in(SECOND / 10, () -> supervisor.restart(server));
             }
         }
     }
 
     /** Stops some removed servers. The others may not know that they were removed, and keep campaigning. */
-    private void after(Request request) {
+    private void stopRemovedServers(AdminRequest request) {
         for (SimulatedServer server : servers) {
             boolean removed = request.removes(server.id())
                     && server.isUp()
@@ -249,37 +251,38 @@ final class Operator {
                     && request.stopsRemoved();
             if (removed && !ended && !server.isSyncing()) {
                 world.log("operator", () -> "stops " + server);
-                supervisor.abandon(server);
+                supervisor.stopIndefinitely(server);
             }
         }
     }
 
     /** Usually injects a fault during the joint phase, if the change has one. */
-    private void then(AdminAction adminAction, SimulatedServer asked, Draws draws) {
-        Trigger moment = adminAction.trigger();
-        long soon = draws.between(0, adminAction.maxFaultDelayNanos());
-        long away = draws.between(SECOND, 6 * SECOND);
-        Draws inJoint = new Draws(~adminAction.seed()); // a separate random stream
-        if (mayBeJoint(adminAction) && inJoint.chance(0.5) && !isGentle) {
-            await(asked, true, 0, () -> nemesis.isolate(asked, away));
+    private void injectFaultAfter(AdminAction adminAction, SimulatedServer recipient, Draws draws) {
+        Trigger trigger = adminAction.trigger();
+        long delayNanos = draws.between(0, adminAction.maxFaultDelayNanos());
+        long outageNanos = draws.between(SECOND, 6 * SECOND);
+        Draws jointDraws = new Draws(~adminAction.seed()); // a separate random stream
+        if (mayBeJoint(adminAction) && jointDraws.chance(0.5) && !isGentle) {
+            awaitJointPhase(recipient, true, 0, () -> nemesis.isolate(recipient, outageNanos));
         }
-        if (moment == Trigger.THEN_CUT_OFF) {
+        if (trigger == Trigger.THEN_CUT_OFF) {
             if (draws.chance(0.3)) {
-                nemesis.isolate(asked, away); // before the change is replicated
+                nemesis.isolate(recipient, outageNanos); // before the change is replicated
             } else {
-                injectInJointPhase(adminAction, asked, soon, () -> nemesis.isolate(asked, away));
+                injectInJointPhase(adminAction, recipient, delayNanos, () -> nemesis.isolate(recipient, outageNanos));
             }
-        } else if (moment == Trigger.THEN_CRASH) {
-            injectInJointPhase(adminAction, asked, soon, () -> nemesis.crash(asked, away / 2, draws));
+        } else if (trigger == Trigger.THEN_CRASH) {
+            injectInJointPhase(
+                    adminAction, recipient, delayNanos, () -> nemesis.crash(recipient, outageNanos / 2, draws));
         }
     }
 
     private void injectInJointPhase(
-            AdminAction adminAction, SimulatedServer asked, long soonNanos, Runnable jointFault) {
+            AdminAction adminAction, SimulatedServer recipient, long delayNanos, Runnable jointFault) {
         if (mayBeJoint(adminAction) && new Draws(adminAction.seed()).chance(0.7)) {
-            await(asked, false, soonNanos, jointFault);
+            awaitJointPhase(recipient, false, delayNanos, jointFault);
         } else {
-            world.in(soonNanos, jointFault);
+            world.in(delayNanos, jointFault);
         }
     }
 
@@ -287,8 +290,8 @@ final class Operator {
         return adminAction.kind() == ActionKind.SEVERAL || adminAction.kind() == ActionKind.REPLACE;
     }
 
-    private void await(SimulatedServer asked, boolean heard, long soonNanos, Runnable jointFault) {
-        awaitingJoint.add(
-                new JointPhaseFault(asked.number(), heard, world.nowNanos() + PATIENCE_NANOS, soonNanos, jointFault));
+    private void awaitJointPhase(SimulatedServer recipient, boolean atFollower, long delayNanos, Runnable jointFault) {
+        awaitingJoint.add(new JointPhaseFault(
+                recipient.number(), atFollower, world.nowNanos() + TIMEOUT_NANOS, delayNanos, jointFault));
     }
 }

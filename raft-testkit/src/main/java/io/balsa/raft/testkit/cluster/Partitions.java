@@ -27,23 +27,25 @@ final class Partitions {
         Cut cut = cutOf(scheduled, victim.number(), draws);
         if (scheduled.fault() == Fault.FLAPPING) {
             for (int i = 0; i < FLAPS; i++) {
-                world.in(i * scheduled.durationNanos() / FLAPS, () -> hold(cut, scheduled.durationNanos() / FLAPS / 2));
+                world.in(
+                        i * scheduled.durationNanos() / FLAPS,
+                        () -> cutFor(cut, scheduled.durationNanos() / FLAPS / 2));
             }
         } else {
-            hold(cut, scheduled.durationNanos());
+            cutFor(cut, scheduled.durationNanos());
         }
         return cut;
     }
 
     /** Partitions a server for the given time. */
     void isolate(SimulatedServer victim, long nanos) {
-        Cut cut = cutOff(victim);
+        Cut cut = isolateUntilHealed(victim);
         world.in(nanos, () -> network.heal(cut));
     }
 
     /** Leaves the victim connected to only one other server for the given time. */
-    void leaveTo(SimulatedServer last, SimulatedServer victim, long nanos) {
-        hold(around(victim, last), nanos);
+    void connectOnlyTo(SimulatedServer spared, SimulatedServer victim, long nanos) {
+        cutFor(around(victim, spared), nanos);
     }
 
     void heal(Cut cut) {
@@ -51,7 +53,7 @@ final class Partitions {
     }
 
     /** Partitions a server until the returned cut is healed. */
-    Cut cutOff(SimulatedServer victim) {
+    Cut isolateUntilHealed(SimulatedServer victim) {
         Cut cut = around(victim, victim);
         network.cut(cut);
         return cut;
@@ -69,7 +71,7 @@ final class Partitions {
     }
 
     /** Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue. */
-    private void hold(Cut cut, long nanos) {
+    private void cutFor(Cut cut, long nanos) {
         if (network.isFaultFree()) {
             return;
         }
@@ -80,19 +82,20 @@ final class Partitions {
     private Cut cutOf(ScheduledFault scheduled, int victim, Draws draws) {
         Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1)::leads);
         int size = servers.size();
-        int[] places = shuffled(size, victim, draws);
-        int smaller = 1 + draws.nextInt(Math.max(1, size / 2));
+        int[] positions = shuffled(size, victim, draws);
+        int minoritySize = 1 + draws.nextInt(Math.max(1, size / 2));
         for (int i = 1; i <= size; i++) {
             for (int j = 1; j <= size; j++) {
                 boolean cuts = switch (scheduled.fault()) {
-                    case SPLIT -> places[i] < smaller != places[j] < smaller;
+                    case SPLIT -> positions[i] < minoritySize != positions[j] < minoritySize;
                     case DEAFNESS -> j == victim;
                     case MUTENESS -> i == victim;
                     case BRIDGE ->
-                        places[i] != 0
-                                && places[j] != 0
-                                && places[i] <= size / 2 != places[j] <= size / 2; // the victim is at position 0
-                    case RING -> Math.abs(places[i] - places[j]) > 1 && Math.abs(places[i] - places[j]) < size - 1;
+                        positions[i] != 0
+                                && positions[j] != 0
+                                && positions[i] <= size / 2 != positions[j] <= size / 2; // the victim is at position 0
+                    case RING ->
+                        Math.abs(positions[i] - positions[j]) > 1 && Math.abs(positions[i] - positions[j]) < size - 1;
                     case HOLES -> draws.chance(0.3);
                     default -> i == victim || j == victim;
                 };
@@ -106,25 +109,25 @@ final class Partitions {
 
     /** Draws a position for every server, counted from 0. The victim's is 0. */
     private static int[] shuffled(int size, int victim, Draws draws) {
-        int[] places = new int[size + 1];
+        int[] positions = new int[size + 1];
         for (int i = 1; i <= size; i++) {
-            places[i] = i - 1;
+            positions[i] = i - 1;
         }
         for (int i = size; i > 1; i--) {
-            swap(places, i, 1 + draws.nextInt(i));
+            swap(positions, i, 1 + draws.nextInt(i));
         }
         for (int i = 1; i <= size; i++) {
-            if (places[i] == 0) {
-                swap(places, i, victim);
+            if (positions[i] == 0) {
+                swap(positions, i, victim);
                 break;
             }
         }
-        return places;
+        return positions;
     }
 
-    private static void swap(int[] places, int i, int j) {
-        int kept = places[i];
-        places[i] = places[j];
-        places[j] = kept;
+    private static void swap(int[] positions, int i, int j) {
+        int kept = positions[i];
+        positions[i] = positions[j];
+        positions[j] = kept;
     }
 }

@@ -14,7 +14,7 @@ final class RepairCounts {
 
     private final Coverage coverage;
     private final Predicate<NodeId> underRepair;
-    private final Map<NodeId, Counter> waiting = new HashMap<>(); // never iterated, so its order does not matter
+    private final Map<NodeId, Counter> pendingRepairs = new HashMap<>(); // never iterated, so its order does not matter
 
     RepairCounts(Coverage coverage, Predicate<NodeId> underRepair) {
         this.coverage = coverage;
@@ -23,16 +23,17 @@ final class RepairCounts {
 
     /** Called when a server has recovered its storage. */
     void onRecovered(NodeId server, Recovery recovery) {
-        boolean cut = recovery.repair().flatMap(Recovery.Mending::damage).isPresent();
-        boolean damaged = cut || !recovery.snapshots().damaged().isEmpty();
-        coverage.count(Counter.BIT_ROT_DETECTED, damaged ? 1 : 0);
-        coverage.count(Counter.CRC_FAILURES_REFUSED, cut ? 1 : 0);
+        boolean logTruncated =
+                recovery.repair().flatMap(Recovery.Mending::damage).isPresent();
+        boolean corrupt = logTruncated || !recovery.snapshots().damaged().isEmpty();
+        coverage.count(Counter.BIT_ROT_DETECTED, corrupt ? 1 : 0);
+        coverage.count(Counter.CRC_FAILURES_REFUSED, logTruncated ? 1 : 0);
         if (!underRepair.test(server)) {
-            waiting.remove(server);
-        } else if (cut) {
+            pendingRepairs.remove(server);
+        } else if (logTruncated) {
             LogPosition covered = recovery.snapshots().newest().orElse(LogPosition.ZERO);
             boolean logIsEmpty = recovery.repair().orElseThrow().last().equals(covered);
-            waiting.put(server, logIsEmpty ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
+            pendingRepairs.put(server, logIsEmpty ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
         } else {
             coverage.count(Counter.MENDING_INTERRUPTED);
         }
@@ -40,8 +41,8 @@ final class RepairCounts {
 
     /** Called when a server has made more of its log durable. */
     void onDurable(NodeId server) {
-        if (waiting.containsKey(server) && !underRepair.test(server)) {
-            coverage.count(waiting.remove(server));
+        if (pendingRepairs.containsKey(server) && !underRepair.test(server)) {
+            coverage.count(pendingRepairs.remove(server));
         }
     }
 }

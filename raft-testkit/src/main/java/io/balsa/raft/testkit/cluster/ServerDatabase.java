@@ -73,7 +73,7 @@ final class ServerDatabase {
 
     private void onStep(SimulatedDatabase.Step step) {
         if (step == SimulatedDatabase.Step.COMMIT) {
-            setup.watcher().onTransaction(server);
+            setup.observer().onTransaction(server);
             if (!draws.chance(0.05)) {
                 return; // most commits touch no disk, or every armed fault would hit the first
             }
@@ -81,7 +81,7 @@ final class ServerDatabase {
         if (step != SimulatedDatabase.Step.COMMIT || draws.chance(0.2)) {
             check();
         }
-        if (server.diskFaults().reaches(step)) {
+        if (server.diskFaults().onDatabaseStep(step)) {
             setup.world().log(server, () -> "loses power at " + step);
             setup.coverage().count(step.crashes);
         }
@@ -89,6 +89,6 @@ final class ServerDatabase {
     }
 
     private void check() {
-        contents.inspect((records, index) -> setup.watcher().onDatabaseRead(server, records, index));
+        contents.inspect((records, index) -> setup.observer().onDatabaseRead(server, records, index));
     }
 }

@@ -32,8 +32,8 @@ final class ServerSupervisor {
     private final MembershipTracker tracker;
     private final DataIntegrity integrity;
     private final Draws draws;
-    private final BitSet abandoned = new BitSet(); // servers that are not restarted for now
-    private final BitSet again = new BitSet(); // servers that lose power again soon after they start
+    private final BitSet keptDown = new BitSet(); // servers that are not restarted for now
+    private final BitSet losesPowerOnStart = new BitSet(); // servers that lose power again soon after they start
     private final long[] downNanos; // by server: the length of its next outage
     private Optional<Violation> violation = Optional.empty();
     private Runnable onCrash = () -> {};
@@ -56,7 +56,7 @@ final class ServerSupervisor {
         integrity = new DataIntegrity(tracker, plan.initialMembership(), servers, underRepair);
         draws = Draws.stream(plan.seed(), "caretaker");
         for (int number = 1; number <= plan.size(); number++) {
-            again.set(number, plan.faults().contains(Fault.POWER_CUT) && draws.chance(0.5));
+            losesPowerOnStart.set(number, plan.faults().contains(Fault.POWER_CUT) && draws.chance(0.5));
         }
         downNanos = new long[plan.size() + 1];
     }
@@ -97,16 +97,16 @@ final class ServerSupervisor {
         faultsEnded = true;
         for (SimulatedServer server : servers) {
             server.diskFaults().endFaults();
-            server.diskFaults().failReception(false);
+            server.diskFaults().failSnapshotReceipt(false);
             server.restoreDiskSpace();
-            server.thaw();
+            server.resume();
         }
     }
 
     // --- stopping servers ---
 
     /** Sets the length of this server's next outage, whatever causes it. */
-    void staysDown(SimulatedServer victim, long nanos) {
+    void setNextOutage(SimulatedServer victim, long nanos) {
         downNanos[victim.number()] = nanos;
     }
 
@@ -117,7 +117,7 @@ final class ServerSupervisor {
         if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
             onEnd.accept(victim.number());
         }
-        comeBack(victim);
+        scheduleRestart(victim);
         onCrash.run();
     }
 
@@ -125,30 +125,30 @@ final class ServerSupervisor {
         world.log(victim, () -> "is closed by its operator");
         victim.close();
         onEnd.accept(victim.number());
-        comeBack(victim);
+        scheduleRestart(victim);
     }
 
-    /** Takes a server down until {@link #bringBack} is called. */
-    void abandon(SimulatedServer server) {
-        abandoned.set(server.number());
+    /** Takes a server down until {@link #restart} is called. */
+    void stopIndefinitely(SimulatedServer server) {
+        keptDown.set(server.number());
         server.crash(SimulatedDisk.Crash.PROCESS_ONLY);
         onEnd.accept(server.number());
     }
 
     /** Brings all servers back. */
-    void bringBack() {
-        abandoned.clear();
+    void restartAll() {
+        keptDown.clear();
         servers.forEach(this::start);
     }
 
-    void bringBack(SimulatedServer server) {
-        abandoned.clear(server.number());
+    void restart(SimulatedServer server) {
+        keptDown.clear(server.number());
         start(server);
     }
 
-    private void comeBack(SimulatedServer victim) {
+    private void scheduleRestart(SimulatedServer victim) {
         world.in(downNanos[victim.number()], () -> {
-            if (!abandoned.get(victim.number())) {
+            if (!keptDown.get(victim.number())) {
                 start(victim);
             }
         });
@@ -159,9 +159,9 @@ final class ServerSupervisor {
         for (SimulatedServer server : servers) {
             if (server.diskFaults().hasLostPower()) {
                 boolean isCounted = counters.isBetweenWrites(server.id()); // when the process is gone
-                boolean between = server.diskFaults().wentBetweenWrites() && !isCounted;
-                coverage.count(Counter.CRASHES_BETWEEN_WRITES, between ? 1 : 0);
-                again.set(server.number(), draws.chance(0.4));
+                boolean betweenWrites = server.diskFaults().lostPowerBetweenWrites() && !isCounted;
+                coverage.count(Counter.CRASHES_BETWEEN_WRITES, betweenWrites ? 1 : 0);
+                losesPowerOnStart.set(server.number(), draws.chance(0.4));
                 crash(server, CrashModes.torn(draws));
             }
         }
@@ -169,7 +169,7 @@ final class ServerSupervisor {
 
     /** Handles a node that stopped itself on a failure, as it should: it is restarted after a delay. */
     void onFailed(SimulatedServer victim, Throwable cause) {
-        if (!FailureCauses.isStorageFailure(cause) || !victim.diskFaults().hasHit()) {
+        if (!FailureCauses.isStorageFailure(cause) || !victim.diskFaults().hasInjectedError()) {
             violation = Optional.of(FailureCauses.violationIn(cause)
                     .orElseGet(() -> new Violation("A1", victim + " has stopped by itself: " + cause, cause)));
             return;
@@ -178,7 +178,7 @@ final class ServerSupervisor {
         if (victim.diskFaults().hasFailedSync()) {
             coverage.count(Counter.SYNC_FAILURES);
         }
-        coverage.count(Counter.RECEPTION_SYNC_FAILURES, victim.diskFaults().hasFailedReception() ? 1 : 0);
+        coverage.count(Counter.RECEPTION_SYNC_FAILURES, victim.diskFaults().hasFailedSnapshotReceipt() ? 1 : 0);
         world.in(SECOND / 10, () -> {
             if (victim.hasFailed()) {
                 victim.diskFaults().endFaults();
@@ -194,12 +194,12 @@ final class ServerSupervisor {
      * Flips a bit on the disk. The store must be closed cleanly first: otherwise a corrupt last batch looks like a torn
      * write, and discarding it could lose committed entries.
      */
-    void rot(SimulatedServer victim, Draws chance) {
+    void flipBit(SimulatedServer victim, Draws faultDraws) {
         victim.diskFaults().endFaults();
         victim.restoreDiskSpace();
         close(victim);
         integrity.onDataLost(victim);
-        victim.rot(chance);
+        victim.flipBit(faultDraws);
     }
 
     /**
@@ -212,12 +212,12 @@ final class ServerSupervisor {
         if (victim.isUp()) {
             crash(victim, SimulatedDisk.Crash.PROCESS_ONLY);
         } else if (integrity.cannotStart(victim)) {
-            comeBack(victim);
+            scheduleRestart(victim);
         }
         world.log(victim, () -> "gets an empty disk" + (joins ? ", and starts in join mode" : ""));
         Membership seedMembers = tracker.committed();
         victim.wipe(joins, seedMembers);
-        integrity.renew(victim);
+        integrity.onWiped(victim);
         tracker.onWiped(victim.id());
     }
 
@@ -231,31 +231,31 @@ final class ServerSupervisor {
         if (server.isUp() || integrity.cannotStart(server)) {
             return;
         }
-        if (!faultsEnded && again.get(server.number())) {
-            again.clear(server.number());
+        if (!faultsEnded && losesPowerOnStart.get(server.number())) {
+            losesPowerOnStart.clear(server.number());
             server.diskFaults().cutPowerAfter(1 + draws.nextInt(30)); // possibly during recovery
         }
         if (!faultsEnded) {
             server.database().injectFaults();
         }
-        Optional<SimulatedServer.Refusal> refusal = server.start();
-        if (refusal.isPresent() && refusal.get().hasDiskFault()) {
-            world.log(server, () -> "cannot start: " + refusal.get().reason());
+        Optional<SimulatedServer.StartFailure> failure = server.start();
+        if (failure.isPresent() && failure.get().hasDiskFault()) {
+            world.log(server, () -> "cannot start: " + failure.get().reason());
             server.diskFaults().endFaults();
             server.restoreDiskSpace();
             crash(server, CrashModes.any(draws));
             return;
         }
-        if (refusal.isEmpty()) {
-            integrity.started(server);
+        if (failure.isEmpty()) {
+            integrity.onStarted(server);
             return;
         }
         if (!integrity.isCorrupted(server)) {
-            throw new Violation("D7", server + " cannot start: " + refusal.get().reason());
+            throw new Violation("D7", server + " cannot start: " + failure.get().reason());
         }
-        world.log(server, () -> "refuses to start: " + refusal.get().reason());
+        world.log(server, () -> "refuses to start: " + failure.get().reason());
         coverage.count(Counter.BIT_ROT_DETECTED);
-        coverage.count(Counter.CRC_FAILURES_REFUSED, refusal.get().isLogCorruption() ? 1 : 0);
+        coverage.count(Counter.CRC_FAILURES_REFUSED, failure.get().isLogCorruption() ? 1 : 0);
         integrity.onStartRefused(server);
     }
 

@@ -15,13 +15,13 @@ import java.util.Optional;
 /** A client that sends one request at a time, each to a random server. */
 final class SimulatedClient {
 
-    private static final long PATIENCE_NANOS = 3_000_000_000L;
+    private static final long TIMEOUT_NANOS = 3_000_000_000L;
     // keeps the numbers of flood requests apart from those of steps
     private static final long FLOOD_STEPS = 1_000_000_000L;
 
-    private record Unanswered(SimulatedServer server, RaftNode node) {
+    private record PendingRequest(SimulatedServer server, RaftNode node) {
 
-        boolean isDue() {
+        boolean isNodeRunning() {
             return server.node().map(node::equals).orElse(false);
         }
     }
@@ -31,12 +31,12 @@ final class SimulatedClient {
     private final Workload workload;
     private final List<SimulatedServer> servers;
     private final int number;
-    private List<SimulatedServer> asked; // the servers that it sends to
-    private final List<Unanswered> unanswered = new ArrayList<>();
+    private List<SimulatedServer> targets; // the servers that it sends to
+    private final List<PendingRequest> pending = new ArrayList<>();
     private long steps;
     private long floods;
     private long finished;
-    private boolean working;
+    private boolean busy;
     private boolean stopped = true;
 
     SimulatedClient(World world, Decisions decisions, Workload workload, List<SimulatedServer> servers, int number) {
@@ -44,7 +44,7 @@ final class SimulatedClient {
         this.decisions = decisions;
         this.workload = workload;
         this.servers = servers;
-        asked = servers;
+        targets = servers;
         this.number = number;
     }
 
@@ -65,18 +65,18 @@ final class SimulatedClient {
     }
 
     /** Sends only to these servers from now on. A permanently partitioned server would never reply. */
-    void directTo(List<SimulatedServer> some) {
-        asked = List.copyOf(some);
+    void directTo(List<SimulatedServer> among) {
+        targets = List.copyOf(among);
     }
 
     /** Sends to any server from now on. */
     void directToAll() {
-        asked = servers;
+        targets = servers;
     }
 
     /** Whether a request is pending on the current incarnation of one of these servers. */
-    boolean isWaitingFor(List<SimulatedServer> some) {
-        return unanswered.stream().anyMatch(question -> question.isDue() && some.contains(question.server));
+    boolean hasPendingRequestOn(List<SimulatedServer> among) {
+        return pending.stream().anyMatch(request -> request.isNodeRunning() && among.contains(request.server));
     }
 
     /** Floods this server with requests, in addition to the regular steps. */
@@ -90,16 +90,16 @@ final class SimulatedClient {
     }
 
     private void next() {
-        if (stopped || working) {
+        if (stopped || busy) {
             return;
         }
-        working = true;
+        busy = true;
         long stepNumber = ++steps;
         ClientStep step = decisions.step(number, stepNumber);
-        world.in(step.pauseNanos(), () -> take(stepNumber, step));
+        world.in(step.pauseNanos(), () -> runStep(stepNumber, step));
     }
 
-    private void take(long stepNumber, ClientStep step) {
+    private void runStep(long stepNumber, ClientStep step) {
         if (stopped || step.server() < 1) {
             finishStep(stepNumber);
             return;
@@ -113,12 +113,12 @@ final class SimulatedClient {
             return;
         }
         // The server may crash and never reply, so continue after a timeout.
-        world.in(PATIENCE_NANOS, () -> finishStep(stepNumber));
-        Unanswered question = new Unanswered(server, node.get());
-        unanswered.removeIf(earlier -> !earlier.isDue());
-        unanswered.add(question);
+        world.in(TIMEOUT_NANOS, () -> finishStep(stepNumber));
+        PendingRequest request = new PendingRequest(server, node.get());
+        pending.removeIf(earlier -> !earlier.isNodeRunning());
+        pending.add(request);
         workload.operate(new Call(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {
-            unanswered.remove(question);
+            pending.remove(request);
             finishStep(stepNumber);
         }));
     }
@@ -127,20 +127,20 @@ final class SimulatedClient {
     private SimulatedServer serverFor(ClientStep step, Draws draws) {
         int drawn = step.server() - 1;
         if (draws.nextBoolean()) {
-            for (int i = 0; i < asked.size(); i++) {
-                SimulatedServer server = asked.get((drawn + i) % asked.size());
+            for (int i = 0; i < targets.size(); i++) {
+                SimulatedServer server = targets.get((drawn + i) % targets.size());
                 if (server.leads()) {
                     return server;
                 }
             }
         }
-        return asked.get(drawn % asked.size());
+        return targets.get(drawn % targets.size());
     }
 
     private void finishStep(long stepNumber) {
         if (finished < stepNumber) {
             finished = stepNumber;
-            working = false;
+            busy = false;
             next();
         }
     }

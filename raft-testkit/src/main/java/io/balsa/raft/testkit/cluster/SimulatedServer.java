@@ -25,7 +25,7 @@ import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.Workload;
-import io.balsa.raft.testkit.world.HostedMachine;
+import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.ServerClock;
 import io.balsa.raft.testkit.world.ServerDisk;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
@@ -50,7 +50,7 @@ final class SimulatedServer extends SimulatedProcess {
      * @param cause the storage's exception
      * @param hasDiskFault whether an injected disk fault explains it
      */
-    record Refusal(StorageException cause, boolean hasDiskFault) {
+    record StartFailure(StorageException cause, boolean hasDiskFault) {
 
         /** A description for the trace. */
         String reason() {
@@ -59,7 +59,7 @@ final class SimulatedServer extends SimulatedProcess {
 
         /** Whether the cause is a corrupt log. */
         boolean isLogCorruption() {
-            return cause instanceof CorruptionException damage && damage.index() > 0;
+            return cause instanceof CorruptionException corruption && corruption.index() > 0;
         }
     }
 
@@ -67,15 +67,15 @@ final class SimulatedServer extends SimulatedProcess {
     record Setup(
             World world,
             SimulatedNetwork network,
-            RunWatch watcher,
+            RunObserver observer,
             Plan plan,
             Workload workload,
             Coverage coverage,
-            LongConsumer meanwhile) {}
+            LongConsumer runWhileBlocked) {}
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
 
-    private static final long SCRUBBED_BYTES = 64 * 1024; // per second
+    private static final long SCRUB_BYTES_PER_SECOND = 64 * 1024; // per second
     private static final String NO_SPACE = "No space left on device"; // the disk's error message
 
     private final Setup setup;
@@ -86,7 +86,7 @@ final class SimulatedServer extends SimulatedProcess {
     private Membership initialMembership; // passed at every start, whatever the disk holds
     private @Nullable NodeRuntime node;
     private @Nullable StateMachine machine;
-    private @Nullable FileStorage files;
+    private @Nullable FileStorage fileStorage;
     private LogPosition newestSnapshot = LogPosition.ZERO;
     private long stallNanos;
     private long syncStallNanos;
@@ -168,15 +168,15 @@ final class SimulatedServer extends SimulatedProcess {
     /** A joining node is given all voters, or in half of the cases only one, which need not be the leader. */
     private Membership seedsAmong(Membership cluster) {
         Membership all = Plan.joinSeeds(cluster, id);
-        Draws chance = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
+        Draws ownDraws = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
         List<Member> voters = List.copyOf(all.members().values());
-        return chance.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(chance.nextInt(voters.size()))));
+        return ownDraws.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(ownDraws.nextInt(voters.size()))));
     }
 
     /** Corrupts durable data on its disk. */
-    void rot(Draws chance) {
-        setup.watcher.onCorrupted(this);
-        disk().rotWritten(chance);
+    void flipBit(Draws ownDraws) {
+        setup.observer.onCorrupted(this);
+        disk().rotWritten(ownDraws);
     }
 
     /** The end of the last snapshot that it took or received. */
@@ -192,7 +192,7 @@ final class SimulatedServer extends SimulatedProcess {
     Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
         try {
             return diskFaults()
-                    .withoutFaults(() -> Objects.requireNonNull(files)
+                    .withoutFaults(() -> Objects.requireNonNull(fileStorage)
                             .openSnapshot(last)
                             .map(source -> {
                                 try (source) {
@@ -249,8 +249,8 @@ final class SimulatedServer extends SimulatedProcess {
     }
 
     /** Whether an injected disk fault justifies a start that fails with this cause. */
-    private boolean mayRefuse(Throwable cause) {
-        return diskFaults().hasHit() || lacksSpace(cause);
+    private boolean isExplainedByFault(Throwable cause) {
+        return diskFaults().hasInjectedError() || lacksSpace(cause);
     }
 
     private boolean lacksSpace(Throwable cause) {
@@ -272,22 +272,22 @@ final class SimulatedServer extends SimulatedProcess {
      *
      * @return the reason if the start failed
      */
-    Optional<Refusal> start() {
+    Optional<StartFailure> start() {
         failed = false;
         incarnations++;
-        Draws chance = Draws.stream(setup.plan.seed(), "life " + incarnations + " of " + id);
+        Draws ownDraws = Draws.stream(setup.plan.seed(), "life " + incarnations + " of " + id);
         WorldScheduler scheduler = startAgents();
         FileStorage storage = FileStorage.builder(disk())
                 .segmentBytes(setup.plan.sizes().segmentBytes())
-                .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUBBED_BYTES : 0)
+                .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUB_BYTES_PER_SECOND : 0)
                 .build();
-        StateMachine fresh = setup.workload.machine(number);
+        StateMachine newMachine = setup.workload.machine(number);
         NodeParts parts = new NodeParts(
                 "simulated",
                 id,
                 initialMembership,
-                host(fresh),
-                new WatchedStorage(storage, this, setup.watcher, setup.coverage),
+                adapt(newMachine),
+                new ObservedStorage(storage, this, setup.observer, setup.coverage),
                 setup.network.transport(),
                 setup.plan.config(),
                 Runnable::run,
@@ -297,18 +297,19 @@ final class SimulatedServer extends SimulatedProcess {
                         Map.of(),
                         InvalidCommands.validators(setup.plan, number),
                         database.contents.takeRebuildRequest()));
-        NodeRuntime started = new NodeRuntime(parts, new Seams(clock, chance, scheduler, setup.watcher.probeOf(this)));
-        files = storage;
+        NodeRuntime started =
+                new NodeRuntime(parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)));
+        fileStorage = storage;
         node = started;
-        machine = fresh;
+        machine = newMachine;
         starting = true;
         try {
             started.start();
         } catch (StorageException e) {
             requirePower();
-            boolean excused = mayRefuse(e);
+            boolean explained = isExplainedByFault(e);
             crash(SimulatedDisk.Crash.PROCESS_ONLY);
-            return Optional.of(new Refusal(e, excused));
+            return Optional.of(new StartFailure(e, explained));
         } finally {
             starting = false;
         }
@@ -317,19 +318,23 @@ final class SimulatedServer extends SimulatedProcess {
         return Optional.empty();
     }
 
-    private StateMachine host(StateMachine fresh) {
+    private StateMachine adapt(StateMachine newMachine) {
         Optional<SimulatedCheckpoints> checkpoints = setup.plan.has(Trait.FILE_SNAPSHOTS)
                 ? Optional.of(new SimulatedCheckpoints(disk(), this::isDiskFull, setup.coverage))
                 : Optional.empty();
-        HostedMachine hosted = new HostedMachine(
-                fresh, () -> setup.watcher.onCaptured(this), database.connect(fresh), checkpoints, setup.coverage);
-        return setup.plan.has(Trait.BATCH_APPLY) ? hosted.batched() : hosted.unbatched();
+        MachineAdapter adapter = new MachineAdapter(
+                newMachine,
+                () -> setup.observer.onCaptured(this),
+                database.connect(newMachine),
+                checkpoints,
+                setup.coverage);
+        return setup.plan.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
 
     private void onEnd(NodeRuntime ended, @Nullable Throwable cause) {
         if (cause != null && ended.equals(node)) {
             failed = true;
-            setup.watcher.onFailed(this, cause);
+            setup.observer.onFailed(this, cause);
         }
     }
 
@@ -367,7 +372,7 @@ final class SimulatedServer extends SimulatedProcess {
     }
 
     /** Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks. */
-    void whileDiskSyncs() {
+    void simulateSyncDelay() {
         NodeRuntime current = node;
         boolean stalled = syncStallNanos > 0;
         if (closing || syncing || current == null || !(stalled || draws.chance(0.05))) {
@@ -378,12 +383,12 @@ final class SimulatedServer extends SimulatedProcess {
         stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
         syncing = true;
         try {
-            setup.meanwhile.accept(nanos);
+            setup.runWhileBlocked.accept(nanos);
         } finally {
             syncing = false;
         }
         if (!current.equals(node) || failed) {
-            throw new ProcessGone();
+            throw new ProcessCrashed();
         }
     }
 
@@ -402,7 +407,7 @@ final class SimulatedServer extends SimulatedProcess {
         endPause();
         setup.network.disconnect(number);
         if (node != null) {
-            setup.watcher.onGone(this);
+            setup.observer.onGone(this);
         }
         node = null;
         machine = null;
@@ -422,7 +427,7 @@ final class SimulatedServer extends SimulatedProcess {
     }
 
     /** Resumes a paused process. */
-    void thaw() {
+    void resume() {
         stallNanos = 0;
         syncStallNanos = 0;
         endPause();
@@ -437,14 +442,14 @@ final class SimulatedServer extends SimulatedProcess {
     @Override
     public long cycleNanos(Agent agent) {
         return switch (agent.name()) {
-            case "log" -> stalled() + (draws.between(32_000, 64_000) << draws.nextInt(8));
+            case "log" -> takeStallNanos() + (draws.between(32_000, 64_000) << draws.nextInt(8));
             case "snapshot" -> draws.between(32_000, 64_000) << draws.nextInt(12);
             case "load" -> draws.between(16_000, 32_000) << draws.nextInt(8);
             default -> draws.between(1_000, 20_000);
         };
     }
 
-    private long stalled() {
+    private long takeStallNanos() {
         long nanos = stallNanos;
         stallNanos = 0;
         stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
@@ -453,6 +458,6 @@ final class SimulatedServer extends SimulatedProcess {
 
     @Override
     public void onLate(Agent agent, long nanos) {
-        setup.watcher.onLate(this, agent, nanos);
+        setup.observer.onLate(this, agent, nanos);
     }
 }

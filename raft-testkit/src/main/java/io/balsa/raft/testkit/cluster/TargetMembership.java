@@ -66,11 +66,11 @@ final class TargetMembership {
     }
 
     /** Adds the parts of an earlier change that are not yet in effect. */
-    TargetMembership finish(MembershipChange earlier) {
+    TargetMembership withRemainingSteps(MembershipChange earlier) {
         for (MembershipChange.Step step : earlier.steps()) {
             if (step instanceof MembershipChange.Add add) {
-                Member known = members.getOrDefault(add.member().id(), add.member());
-                remove(known.id()).add(known.withAddress(add.member().address()), add.asVoter());
+                Member existing = members.getOrDefault(add.member().id(), add.member());
+                remove(existing.id()).add(existing.withAddress(add.member().address()), add.asVoter());
             } else if (step instanceof MembershipChange.Remove remove) {
                 remove(remove.id());
             } else if (step instanceof MembershipChange.Promote promote && members.containsKey(promote.id())) {
@@ -113,14 +113,15 @@ final class TargetMembership {
     }
 
     /** Whether the result matches the target, ignoring store ids that were recorded meanwhile. */
-    static boolean isFulfilledBy(Membership wanted, Membership got) {
-        boolean same =
-                wanted.voters().equals(got.voters()) && wanted.learners().equals(got.learners()) && !got.isJoint();
-        for (Member member : wanted.members().values()) {
-            Optional<Member> its = got.member(member.id());
-            same &= its.isPresent()
-                    && its.get().address().equals(member.address())
-                    && its.get().priority() == member.priority();
+    static boolean isFulfilledBy(Membership target, Membership result) {
+        boolean same = target.voters().equals(result.voters())
+                && target.learners().equals(result.learners())
+                && !result.isJoint();
+        for (Member member : target.members().values()) {
+            Optional<Member> actual = result.member(member.id());
+            same &= actual.isPresent()
+                    && actual.get().address().equals(member.address())
+                    && actual.get().priority() == member.priority();
         }
         return same;
     }

@@ -20,7 +20,7 @@ final class BlockingPoint {
         Runnable task = armed;
         if (task != null) {
             armed = null;
-            CompletableFuture.runAsync(task, rest -> new Thread(rest, "simulation").start())
+            CompletableFuture.runAsync(task, simulation -> new Thread(simulation, "simulation").start())
                     .join();
         }
     }

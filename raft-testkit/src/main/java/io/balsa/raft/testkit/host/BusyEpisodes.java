@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftStatus;
@@ -34,17 +34,21 @@ final class BusyEpisodes {
             }
             for (SimulatedGroup other : cluster.groups) {
                 if (!other.equals(group)) {
-                    requirePrompt(other, other.write(other.awaitLeader(other.hosts)));
-                    victim.host.replica(other).ifPresent(replica -> requirePrompt(other, other.read(replica)));
+                    requireQuickSuccess(other, other.write(other.awaitLeader(other.hosts)));
+                    victim.host.replica(other).ifPresent(replica -> requireQuickSuccess(other, other.read(replica)));
                 }
             }
         });
         group.startWrite(victim);
-        cluster.finish("a command to be applied", block);
+        cluster.awaitResult("a command to be applied", block);
     }
 
-    private void requirePrompt(SimulatedGroup group, CompletableFuture<?> request) {
-        cluster.await("G3", "a request to " + group + " to succeed", TIMEOUT, () -> HostCluster.hasSucceeded(request));
+    private void requireQuickSuccess(SimulatedGroup group, CompletableFuture<?> request) {
+        cluster.await(
+                "G3",
+                "a request to " + group + " to succeed",
+                ELECTION_TIMEOUT,
+                () -> HostCluster.hasSucceeded(request));
     }
 
     /** One group writes many segments. The others are served (G3), and their old entries must not pin the log (G5). */
@@ -53,14 +57,14 @@ final class BusyEpisodes {
         SimulatedReplica leader = hot.awaitLeader(hot.hosts);
         int rounds = 12;
         for (int i = 0; i < 4 * rounds; i++) {
-            cluster.world.in(i / 4 * TIMEOUT / rounds, () -> hot.startWrite(leader, 900));
+            cluster.world.in(i / 4 * ELECTION_TIMEOUT / rounds, () -> hot.startWrite(leader, 900));
         }
         for (SimulatedGroup other : cluster.groups) {
             if (!other.equals(hot)) {
-                requirePrompt(other, other.write(other.awaitLeader(other.hosts)));
+                requireQuickSuccess(other, other.write(other.awaitLeader(other.hosts)));
             }
         }
-        cluster.pass(TIMEOUT);
+        cluster.advance(ELECTION_TIMEOUT);
     }
 
     /** A burst wakes all groups, and their messages wait longer than an election timeout. No leader may be deposed (L4). */
@@ -74,12 +78,12 @@ final class BusyEpisodes {
                 .filter(host -> host.canBeOverloaded() && draws.chance(0.7))
                 .toList();
         for (int burst = 1 + draws.nextInt(3); burst > 0; burst--) {
-            requestEverywhere();
-            cluster.pass(draws.logUniform(TIMEOUT / 1000, TIMEOUT / 2));
-            long nanos = draws.between(TIMEOUT, 3 * TIMEOUT);
+            writeToAllReplicas();
+            cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 1000, ELECTION_TIMEOUT / 2));
+            long nanos = draws.between(ELECTION_TIMEOUT, 3 * ELECTION_TIMEOUT);
             victims.forEach(host -> host.delayConsensus(draws.between(nanos / 2, nanos)));
-            requestEverywhere();
-            cluster.pass(nanos);
+            writeToAllReplicas();
+            cluster.advance(nanos);
         }
         cluster.settle();
         for (int i = 0; i < leaders.size(); i++) {
@@ -91,7 +95,7 @@ final class BusyEpisodes {
         victims.forEach(host -> cluster.coverage.count(HostCounter.BACKLOGS));
     }
 
-    private void requestEverywhere() {
+    private void writeToAllReplicas() {
         cluster.groups.forEach(group -> group.replicasOn(group.hosts).forEach(group::startWrite));
     }
 
@@ -116,7 +120,7 @@ final class BusyEpisodes {
         for (int i = 0; i < commands; i++) {
             SimulatedGroup group = cluster.pick(cluster.groups);
             group.leaderOn(group.hosts).ifPresent(leader -> group.startWrite(leader, 700));
-            cluster.pass(TIMEOUT / 50);
+            cluster.advance(ELECTION_TIMEOUT / 50);
         }
     }
 
@@ -139,7 +143,7 @@ final class BusyEpisodes {
                     host.replica(group).ifPresent(draws.chance(0.7) ? group::startWrite : group::startRead);
                 }
             }
-            cluster.pass(draws.logUniform(TIMEOUT / 2000, TIMEOUT));
+            cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 2000, ELECTION_TIMEOUT));
         }
     }
 
@@ -148,7 +152,7 @@ final class BusyEpisodes {
             case 0 -> host.crash();
             case 1, 2 -> host.diskFaults().cutPowerAfter((int) draws.logUniform(1, 60));
             case 3 -> host.diskFaults().failSync();
-            case 4 -> host.pause(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
+            case 4 -> host.pause(draws.logUniform(ELECTION_TIMEOUT / 10, 3 * ELECTION_TIMEOUT));
             case 5 -> cluster.links.cut(host, cluster.pick(cluster.hosts));
             case 6 -> cluster.hosts.forEach(peer -> cluster.links.cut(host, peer));
             case 7 -> cluster.links.reconnect();
@@ -157,7 +161,7 @@ final class BusyEpisodes {
             case 10 -> {
                 var unused = host.runtime().balanceLeaders();
             }
-            case 11 -> host.delayConsensus(draws.logUniform(TIMEOUT / 10, 3 * TIMEOUT));
+            case 11 -> host.delayConsensus(draws.logUniform(ELECTION_TIMEOUT / 10, 3 * ELECTION_TIMEOUT));
             case 12 -> cluster.links.limit(host, draws.logUniform(4 << 10, 64 << 10));
             case 13 -> host.diskFaults().cutPowerAt(cluster.pick(List.of(SimulatedDatabase.Step.values())));
             case 14 -> host.replica(group).ifPresent(SimulatedReplica::replaceListener);
@@ -165,7 +169,7 @@ final class BusyEpisodes {
             default -> {
                 host.replica(group).ifPresent(group::startWrite);
                 CompletableFuture<?> restart = host.runtime().restart(group.id);
-                cluster.await("G3", "a restart of " + group, PATIENCE, () -> restart.isDone() || !host.isUp());
+                cluster.await("G3", "a restart of " + group, MAX_WAIT, () -> restart.isDone() || !host.isUp());
             }
         }
     }

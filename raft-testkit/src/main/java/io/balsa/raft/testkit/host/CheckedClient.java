@@ -65,9 +65,9 @@ final class CheckedClient {
         Written written = lastWritten.getOrDefault(group.id, new Written(0, new CounterHistory.Start(0, 0)));
         CompletableFuture<byte[]> result = client.read(group.id, ReadPolicy.LOCAL, written.index);
         var unused = result.thenApply(CheckedClient::countOf).thenAccept(count -> {
-            long surviving = group.history.surviving(written.state);
-            boolean isUndone = surviving < written.state.count();
-            if (isUndone ? client.bindsIndexesToHistory() : count < surviving) {
+            long survivingCount = group.history.survivingCount(written.state);
+            boolean isUndone = survivingCount < written.state.count();
+            if (isUndone ? client.bindsIndexesToHistory() : count < survivingCount) {
                 cluster.fail(group, new Violation("R5", this + " read " + count + " without its " + written));
             }
         });

@@ -63,7 +63,7 @@ final class CheckedListener implements LeadershipListener {
     }
 
     /** Whether it can receive no further call. */
-    boolean isOver() {
+    boolean isFinished() {
         return hasCrashed() || (heldTerm == NONE && (removed || !replica.isRunning()));
     }
 

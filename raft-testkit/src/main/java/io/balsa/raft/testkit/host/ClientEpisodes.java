@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostClients.LONG_TIMEOUT;
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostClients.LONG_CLIENT_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
-import io.balsa.raft.testkit.host.HostClients.Demand;
+import io.balsa.raft.testkit.host.HostClients.RetriedRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +37,8 @@ final class ClientEpisodes {
     private void killClients() {
         SimulatedGroup group = cluster.pick(cluster.groups);
         SessionLimits limits = SimulatedGroup.SESSION_LIMITS;
-        CheckedClient survivor = clients.connect(LONG_TIMEOUT);
-        clients.retryUntilDone("L2", "without faults", List.of(Demand.write(survivor, group)));
+        CheckedClient survivor = clients.connect(LONG_CLIENT_TIMEOUT);
+        clients.retryUntilDone("L2", "without faults", List.of(RetriedRequest.write(survivor, group)));
         cluster.clientLinks.degrade(draws.chance(0.3) ? 0.08 : 0);
         int burst = draws.chance(0.7) ? limits.maxUnacknowledged() : 1;
         int jobs = Math.min(limits.maxSessions(), limits.maxUnacknowledgedInAll() / burst) + 2;
@@ -56,21 +56,21 @@ final class ClientEpisodes {
             cluster.coverage.count(burst == 1 ? HostCounter.SESSION_QUOTAS : HostCounter.RESULT_QUOTAS);
         }
         clients.requireService("L2", "after " + jobs + " clients died", List.of(group));
-        clients.retryUntilDone("L2", "after " + jobs + " clients died", List.of(Demand.write(survivor, group)));
+        clients.retryUntilDone("L2", "after " + jobs + " clients died", List.of(RetriedRequest.write(survivor, group)));
         survivor.kill();
     }
 
     /** Returns how many of the job's commands succeeded before it died. */
     private int runJob(SimulatedGroup group, int commands) {
-        CheckedClient job = clients.connect(3 * TIMEOUT);
+        CheckedClient job = clients.connect(3 * ELECTION_TIMEOUT);
         List<CompletableFuture<?>> results = new ArrayList<>();
         for (int i = 0; i < commands; i++) {
             results.add(job.write(group));
         }
         if (draws.chance(0.1)) {
-            cluster.pass(draws.logUniform(TIMEOUT / 100, TIMEOUT / 5));
+            cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 100, ELECTION_TIMEOUT / 5));
         } else {
-            cluster.await("L2", "the requests of " + job + " to end", PATIENCE, job::isIdle);
+            cluster.await("L2", "the requests of " + job + " to end", MAX_WAIT, job::isIdle);
         }
         job.kill();
         return (int) results.stream().filter(HostCluster::hasSucceeded).count();
@@ -79,15 +79,15 @@ final class ClientEpisodes {
     /** The leader's machine stops replying. Clients must find the new leader, however soon they give up on a request (L2). */
     private void silenceHost() {
         SimulatedGroup group = cluster.groups.get(0); // it survives the loss of any host
-        long timeoutNanos = draws.logUniform(TIMEOUT / 2, 2 * TIMEOUT);
+        long timeoutNanos = draws.logUniform(ELECTION_TIMEOUT / 2, 2 * ELECTION_TIMEOUT);
         CheckedClient writer = clients.connect(timeoutNanos);
         CheckedClient reader = clients.connect(timeoutNanos);
-        CheckedClient canceller = clients.connect(LONG_TIMEOUT);
-        List<Demand> demands = new ArrayList<>(List.of(
-                Demand.write(writer, group),
-                Demand.read(reader, group),
-                new Demand(canceller, group, () -> cancelAfter(timeoutNanos, canceller.write(group)))));
-        clients.retryUntilDone("L2", "without faults", demands);
+        CheckedClient canceller = clients.connect(LONG_CLIENT_TIMEOUT);
+        List<RetriedRequest> requests = new ArrayList<>(List.of(
+                RetriedRequest.write(writer, group),
+                RetriedRequest.read(reader, group),
+                new RetriedRequest(canceller, group, () -> cancelAfter(timeoutNanos, canceller.write(group)))));
+        clients.retryUntilDone("L2", "without faults", requests);
 
         SimulatedHost victim = group.awaitLeader(group.hosts).host;
         cluster.world.log(victim, () -> "is silent");
@@ -100,10 +100,10 @@ final class ClientEpisodes {
             cluster.links.cut(peer, victim);
         }
         group.awaitLeader(group.without(victim));
-        demands.add(Demand.write(clients.connect(timeoutNanos), group));
+        requests.add(RetriedRequest.write(clients.connect(timeoutNanos), group));
         clients.retryUntilDone(
-                "L2", "with " + victim + " silent and deadlines of " + timeoutNanos / 1e9 + " s", demands);
-        demands.forEach(demand -> demand.client().kill());
+                "L2", "with " + victim + " silent and deadlines of " + timeoutNanos / 1e9 + " s", requests);
+        requests.forEach(retried -> retried.client().kill());
         cluster.coverage.count(HostCounter.SILENT_HOSTS);
     }
 

@@ -54,7 +54,7 @@ final class ClientLinks {
         if (!fails()) {
             return draws.between(20_000, LATENCY_NANOS);
         }
-        long nanos = draws.logUniform(LATENCY_NANOS, 4 * HostCluster.TIMEOUT);
+        long nanos = draws.logUniform(LATENCY_NANOS, 4 * HostCluster.ELECTION_TIMEOUT);
         lastLateNanos = Math.max(lastLateNanos, cluster.world.nowNanos() + nanos);
         return nanos;
     }

@@ -28,10 +28,10 @@ final class CounterHistory {
     private final List<Long> restoredCounts = new ArrayList<>();
     private long commands;
     private long anonymousCommands; // sent and not refused
-    private long observed;
+    private long highestObserved;
 
     Start now() {
-        return new Start(observed, restoredCounts.size());
+        return new Start(highestObserved, restoredCounts.size());
     }
 
     long newCommand() {
@@ -60,15 +60,15 @@ final class CounterHistory {
     }
 
     void onAcknowledged(long command, long count, Start start) {
-        boolean isItsOwn = command == ANONYMOUS
+        boolean matchesCommand = command == ANONYMOUS
                 ? anonymousCounts.contains(count) && claimedCounts.add(count)
                 : countByCommand.getOrDefault(command, -1L) == count;
-        if (!isItsOwn) {
+        if (!matchesCommand) {
             throw new Violation(
                     "R6",
                     "command " + command + " is acknowledged with the result " + count + ", which is not its own");
         }
-        observe("command " + command, count, surviving(start) + 1);
+        observe("command " + command, count, survivingCount(start) + 1);
     }
 
     /** The client learned that the command was applied, but not its result. */
@@ -88,7 +88,7 @@ final class CounterHistory {
     }
 
     void onRead(long count, Start start) {
-        observe("a read", count, surviving(start));
+        observe("a read", count, survivingCount(start));
     }
 
     /** The group continues from a backup with this count; 0 is a new bootstrap. Later commands are lost. */
@@ -97,18 +97,18 @@ final class CounterHistory {
         anonymousCounts.removeIf(later -> later > count);
         claimedCounts.removeIf(later -> later > count);
         restoredCounts.add(count);
-        observed = count;
+        highestObserved = count;
     }
 
     /** The part of the start's count that no restore has undone. */
-    long surviving(Start start) {
+    long survivingCount(Start start) {
         return restoredCounts.stream().skip(start.restores).reduce(start.count, Math::min);
     }
 
-    private void observe(String operation, long count, long least) {
-        observed = Math.max(observed, count);
-        if (count < least) {
-            throw new Violation("R1", operation + " returned " + count + " instead of at least " + least);
+    private void observe(String operation, long count, long minimum) {
+        highestObserved = Math.max(highestObserved, count);
+        if (count < minimum) {
+            throw new Violation("R1", operation + " returned " + count + " instead of at least " + minimum);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** An application that uses a {@link RaftSession} for each group over a channel of its own, without {@code raft-remote}. */
 final class EmbeddedClient implements HostClient {
 
-    private static final long RETRY_NANOS = TIMEOUT / 10;
+    private static final long RETRY_NANOS = ELECTION_TIMEOUT / 10;
 
     private final HostCluster cluster;
     private final long timeoutNanos;
@@ -43,9 +43,9 @@ final class EmbeddedClient implements HostClient {
         CompletableFuture<RaftSession> opening =
                 sessions.compute(group, (id, old) -> old == null || old.isCompletedExceptionally() ? open(id) : old);
         CompletableFuture<Applied> result = new CompletableFuture<>();
-        var unused = opening.whenComplete((session, problem) -> {
-            if (problem != null) {
-                result.completeExceptionally(notSent("cannot open a session: " + problem));
+        var unused = opening.whenComplete((session, error) -> {
+            if (error != null) {
+                result.completeExceptionally(notSent("cannot open a session: " + error));
                 return;
             }
             var ignored = session.propose(command).whenComplete((applied, failure) -> {
@@ -63,7 +63,7 @@ final class EmbeddedClient implements HostClient {
     private CompletableFuture<RaftSession> open(int group) {
         SessionChannel channel =
                 request -> call(group, replica -> replica.node.sessions().propose(request));
-        return RaftSession.open(channel, 1 << 20, (same, attempts, failure) -> retry(same));
+        return RaftSession.open(channel, 1 << 20, (sameChannel, attempts, failure) -> retry(sameChannel));
     }
 
     private Optional<CompletionStage<SessionChannel>> retry(SessionChannel channel) {
@@ -92,19 +92,19 @@ final class EmbeddedClient implements HostClient {
         int target = targets.getOrDefault(group, 0);
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         schedule(
-                Math.min(timeoutNanos, TIMEOUT),
+                Math.min(timeoutNanos, ELECTION_TIMEOUT),
                 () -> reply.completeExceptionally(new OutcomeUnknownException("the host did not reply")));
         cluster.world.in(
                 cluster.clientLinks.delayNanos(), () -> serve(cluster.hosts.get(target), group, request, reply));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        var unused = reply.whenComplete((answer, failure) -> {
+        var unused = reply.whenComplete((value, failure) -> {
             if (failure instanceof NotLeaderException refusal
                     && refusal.leader().isPresent()) {
                 targets.put(group, (int) refusal.leader().get().id().value() - 1);
             } else if (failure != null && targets.getOrDefault(group, 0) == target) {
                 targets.put(group, (target + 1) % cluster.hosts.size());
             }
-            complete(result, answer, failure);
+            complete(result, value, failure);
         });
         return result;
     }
@@ -121,15 +121,15 @@ final class EmbeddedClient implements HostClient {
         var unused = host.replica(cluster.groups.get(group - 1))
                 .map(request)
                 .orElseGet(() -> CompletableFuture.failedFuture(notSent(host + " runs no replica")))
-                .whenComplete((answer, failure) -> {
+                .whenComplete((value, failure) -> {
                     if (!links.isSilent(host) && !links.fails()) {
-                        schedule(0, () -> complete(reply, answer, failure));
+                        schedule(0, () -> complete(reply, value, failure));
                     }
                 });
     }
 
-    private static ProposalRefusedException notSent(String problem) {
-        return new ProposalRefusedException(ProposalRefusedException.Reason.TIMED_OUT, problem);
+    private static ProposalRefusedException notSent(String error) {
+        return new ProposalRefusedException(ProposalRefusedException.Reason.TIMED_OUT, error);
     }
 
     /** Unlike a dependent stage, this does not wrap the failure. */

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
@@ -94,13 +94,13 @@ final class GroupApplication {
         cluster.await(
                 "G6",
                 "the repair of a replica of " + group + " to end",
-                PATIENCE,
+                MAX_WAIT,
                 () -> group.replicasOn(group.hosts).stream().noneMatch(SimulatedReplica::isUnderRepair));
         cluster.await(
                 "E2",
                 "the leadership listeners of " + group + " to match the roles",
-                PATIENCE,
+                MAX_WAIT,
                 () -> listeners.stream().allMatch(CheckedListener::isCurrent));
-        listeners.removeIf(CheckedListener::isOver);
+        listeners.removeIf(CheckedListener::isFinished);
     }
 }

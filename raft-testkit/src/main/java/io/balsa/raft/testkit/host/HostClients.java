@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.testkit.Draws;
@@ -14,20 +14,20 @@ import java.util.function.Supplier;
 /** The session clients of a {@link HostRun}. A few regular ones outlive the episodes and take part in their traffic. */
 final class HostClients {
 
-    /** Outlasts a failover, and leaves time for another request within {@link HostCluster#PATIENCE}. */
-    static final long LONG_TIMEOUT = 10 * TIMEOUT;
+    /** Outlasts a failover, and leaves time for another request within {@link HostCluster#MAX_WAIT}. */
+    static final long LONG_CLIENT_TIMEOUT = 10 * ELECTION_TIMEOUT;
 
     private static final int LONG_LIVED_CLIENTS = 3;
 
     /** One request that a client repeats until it succeeds. */
-    record Demand(CheckedClient client, SimulatedGroup group, Supplier<CompletableFuture<?>> request) {
+    record RetriedRequest(CheckedClient client, SimulatedGroup group, Supplier<CompletableFuture<?>> request) {
 
-        static Demand write(CheckedClient client, SimulatedGroup group) {
-            return new Demand(client, group, () -> client.write(group));
+        static RetriedRequest write(CheckedClient client, SimulatedGroup group) {
+            return new RetriedRequest(client, group, () -> client.write(group));
         }
 
-        static Demand read(CheckedClient client, SimulatedGroup group) {
-            return new Demand(client, group, () -> client.read(group, ReadPolicy.LINEARIZABLE));
+        static RetriedRequest read(CheckedClient client, SimulatedGroup group) {
+            return new RetriedRequest(client, group, () -> client.read(group, ReadPolicy.LINEARIZABLE));
         }
     }
 
@@ -36,7 +36,7 @@ final class HostClients {
     private final Draws draws;
     private final List<CheckedClient> all = new ArrayList<>();
     private final List<CheckedClient> longLivedClients = new ArrayList<>();
-    private double share;
+    private double trafficProbability;
 
     HostClients(HostCluster cluster, HostClient.Factory factory) {
         this.cluster = cluster;
@@ -53,18 +53,18 @@ final class HostClients {
     /** Draws whether the regulars take part in the next episode. Without them, it shows that groups recover unaided. */
     void beginEpisode() {
         if (draws.nextBoolean()) {
-            share = draws.logUniform(20, 100) / 100.0;
+            trafficProbability = draws.logUniform(20, 100) / 100.0;
             cluster.clientLinks.degrade(draws.nextInt(3) * 0.08);
         }
     }
 
     void endEpisode() {
-        share = 0;
+        trafficProbability = 0;
     }
 
     /** An episode has sent a request to this group. Only then may a regular add one, so that idle groups stay idle. */
     void onTraffic(SimulatedGroup group) {
-        if (share > 0 && draws.chance(share)) {
+        if (trafficProbability > 0 && draws.chance(trafficProbability)) {
             request(group);
         }
     }
@@ -74,8 +74,10 @@ final class HostClients {
         longLivedClients.removeIf(CheckedClient::isKilled);
         int number = draws.nextInt(LONG_LIVED_CLIENTS);
         while (longLivedClients.size() <= number) {
-            longLivedClients.add(
-                    connect(draws.nextBoolean() ? LONG_TIMEOUT : draws.logUniform(TIMEOUT / 5, LONG_TIMEOUT)));
+            longLivedClients.add(connect(
+                    draws.nextBoolean()
+                            ? LONG_CLIENT_TIMEOUT
+                            : draws.logUniform(ELECTION_TIMEOUT / 5, LONG_CLIENT_TIMEOUT)));
         }
         CheckedClient client = longLivedClients.get(number);
         CompletableFuture<?> result = switch (draws.nextInt(8)) {
@@ -85,9 +87,9 @@ final class HostClients {
             default -> client.write(group);
         };
         if (draws.chance(0.03)) {
-            cluster.world.in(draws.logUniform(TIMEOUT / 1000, TIMEOUT / 10), client::kill);
+            cluster.world.in(draws.logUniform(ELECTION_TIMEOUT / 1000, ELECTION_TIMEOUT / 10), client::kill);
         } else if (draws.chance(0.03)) {
-            cluster.world.in(draws.logUniform(TIMEOUT / 1000, TIMEOUT), () -> result.cancel(false));
+            cluster.world.in(draws.logUniform(ELECTION_TIMEOUT / 1000, ELECTION_TIMEOUT), () -> result.cancel(false));
         }
     }
 
@@ -96,28 +98,28 @@ final class HostClients {
         cluster.await(
                 "L2",
                 "the clients' requests to end",
-                LONG_TIMEOUT + 3 * TIMEOUT,
+                LONG_CLIENT_TIMEOUT + 3 * ELECTION_TIMEOUT,
                 () -> all.stream().allMatch(CheckedClient::isIdle));
     }
 
     /** Makes all requests at once, and repeats each until it succeeds. That is certain only once the links stop losing them. */
-    void retryUntilDone(String invariant, String situation, List<Demand> demands) {
+    void retryUntilDone(String invariant, String situation, List<RetriedRequest> requests) {
         cluster.clientLinks.degrade(0);
         List<CompletableFuture<?>> results = new ArrayList<>();
-        demands.forEach(demand -> results.add(demand.request.get()));
-        long end = cluster.world.nowNanos() + PATIENCE;
+        requests.forEach(retried -> results.add(retried.request.get()));
+        long end = cluster.world.nowNanos() + MAX_WAIT;
         while (!results.stream().allMatch(HostCluster::hasSucceeded)) {
-            cluster.pass(TIMEOUT / 20);
-            for (int i = 0; i < demands.size(); i++) {
-                Demand demand = demands.get(i);
+            cluster.advance(ELECTION_TIMEOUT / 20);
+            for (int i = 0; i < requests.size(); i++) {
+                RetriedRequest retried = requests.get(i);
                 if (!HostCluster.hasSucceeded(results.get(i)) && cluster.world.nowNanos() > end) {
                     throw new Violation(
                             invariant,
-                            situation + ", " + demand.client + " is not served: " + demand.client.lastProblem() + "; "
-                                    + demand.group.describe());
+                            situation + ", " + retried.client + " is not served: " + retried.client.lastProblem() + "; "
+                                    + retried.group.describe());
                 }
                 if (results.get(i).isCompletedExceptionally()) {
-                    results.set(i, demand.request.get());
+                    results.set(i, retried.request.get());
                 }
             }
         }
@@ -125,15 +127,17 @@ final class HostClients {
 
     /** A new client must be able to write to each of these groups, and then to read. */
     void requireService(String invariant, String situation, List<SimulatedGroup> groups) {
-        CheckedClient client = connect(LONG_TIMEOUT);
+        CheckedClient client = connect(LONG_CLIENT_TIMEOUT);
         retryUntilDone(
                 invariant,
                 situation,
-                groups.stream().map(group -> Demand.write(client, group)).toList());
+                groups.stream()
+                        .map(group -> RetriedRequest.write(client, group))
+                        .toList());
         retryUntilDone(
                 invariant,
                 situation,
-                groups.stream().map(group -> Demand.read(client, group)).toList());
+                groups.stream().map(group -> RetriedRequest.read(client, group)).toList());
         client.kill();
     }
 }

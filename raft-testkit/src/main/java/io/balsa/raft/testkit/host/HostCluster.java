@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class HostCluster {
 
     /** The election timeout of every plan, in nanoseconds. */
-    static final long TIMEOUT = 1_000_000_000L;
+    static final long ELECTION_TIMEOUT = 1_000_000_000L;
 
     /** Allows for repeated split votes. */
-    static final long PATIENCE = 20 * TIMEOUT;
+    static final long MAX_WAIT = 20 * ELECTION_TIMEOUT;
 
     final Plan plan;
     final World world;
@@ -54,7 +54,7 @@ final class HostCluster {
         // From 1, because the network decodes group 0 as a standalone node's.
         for (int id = 1, count = 2 + draws.nextInt(4); id <= count; id++) {
             List<SimulatedHost> voters = new ArrayList<>(hosts);
-            for (int wanted = id == 1 ? 3 : pick(List.of(1, 3, 3, 3, size)); voters.size() > wanted; ) {
+            for (int voterCount = id == 1 ? 3 : pick(List.of(1, 3, 3, 3, size)); voters.size() > voterCount; ) {
                 voters.remove(pick(voters));
             }
             groups.add(new SimulatedGroup(this, id, voters));
@@ -69,10 +69,10 @@ final class HostCluster {
         for (SimulatedHost host : hosts) {
             for (SimulatedGroup group : groups) {
                 if (group.hosts.contains(host)) {
-                    finish("the creation of " + group, host.runtime().create(group.id, group.voters()));
+                    awaitResult("the creation of " + group, host.runtime().create(group.id, group.voters()));
                 }
             }
-            pass(draws.chance(0.1) ? 4 * TIMEOUT : 0);
+            advance(draws.chance(0.1) ? 4 * ELECTION_TIMEOUT : 0);
         }
     }
 
@@ -87,31 +87,31 @@ final class HostCluster {
         }
     }
 
-    void pass(long nanos) {
-        passUntil(nanos, () -> false);
+    void advance(long nanos) {
+        advanceUntil(nanos, () -> false);
     }
 
     /** Tests the condition after every event, and returns whether it came true in time. */
-    boolean passUntil(long nanos, BooleanSupplier condition) {
+    boolean advanceUntil(long nanos, BooleanSupplier condition) {
         long end = world.in(nanos, () -> {}).timeNanos();
-        boolean isTrue = condition.getAsBoolean();
-        while (!isTrue && violation == null && world.isDueBy(end)) {
+        boolean holds = condition.getAsBoolean();
+        while (!holds && violation == null && world.isDueBy(end)) {
             try {
                 world.step();
             } catch (SimulatedDisk.PowerCut cut) {
                 world.log("power", () -> "is cut");
             }
             hosts.forEach(SimulatedHost::crashIfDiskFailed);
-            isTrue = condition.getAsBoolean();
+            holds = condition.getAsBoolean();
         }
         if (violation != null) {
             throw violation;
         }
-        return isTrue;
+        return holds;
     }
 
     void await(String invariant, String what, long nanos, BooleanSupplier condition) {
-        for (long end = world.nowNanos() + nanos; !condition.getAsBoolean(); pass(TIMEOUT / 50)) {
+        for (long end = world.nowNanos() + nanos; !condition.getAsBoolean(); advance(ELECTION_TIMEOUT / 50)) {
             if (world.nowNanos() > end) {
                 throw new Violation(
                         invariant,
@@ -122,8 +122,8 @@ final class HostCluster {
     }
 
     /** Waits for a request that must succeed. */
-    <T> T finish(String what, CompletableFuture<T> request) {
-        await("G3", what, PATIENCE, request::isDone);
+    <T> T awaitResult(String what, CompletableFuture<T> request) {
+        await("G3", what, MAX_WAIT, request::isDone);
         return request.join();
     }
 
@@ -136,23 +136,23 @@ final class HostCluster {
         clients.endEpisode();
         long lateNanos = Math.max(links.heal(), clientLinks.heal());
         hosts.forEach(host -> host.diskFaults().endFaults());
-        hosts.forEach(SimulatedHost::repair);
+        hosts.forEach(SimulatedHost::recover);
         return lateNanos;
     }
 
     /** Ends all faults. Without any new request, each group must then converge and become quiescent (G2). */
     void settle() {
-        pass(endFaults() + TIMEOUT / 2); // a returning host wakes its groups within a few beats
+        advance(endFaults() + ELECTION_TIMEOUT / 2); // a returning host wakes its groups within a few beats
         clients.awaitResults();
         for (SimulatedHost host : hosts) {
             await(
                     "G5",
                     "the log of " + host + " to shrink",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> host.logBytes() <= SimulatedHost.MAX_LOG_BYTES);
         }
         groups.forEach(group -> group.application.awaitSettled());
-        await("G2", "all groups to converge and quiesce", PATIENCE, this::isSettled);
+        await("G2", "all groups to converge and quiesce", MAX_WAIT, this::isSettled);
         groups.forEach(group -> group.oracle.fullCheck());
     }
 

@@ -26,7 +26,7 @@ final class HostFiles {
 
     long logBytes() {
         return segments().stream()
-                .mapToLong(name -> use(disk, name, DiskFile::size))
+                .mapToLong(name -> withFile(disk, name, DiskFile::size))
                 .sum();
     }
 
@@ -41,14 +41,14 @@ final class HostFiles {
     void loseLogSector() {
         expectLogLoss();
         List<String> written = segments().stream()
-                .filter(name -> use(disk, name, HostFiles::writtenBytes) > 0)
+                .filter(name -> withFile(disk, name, HostFiles::writtenBytes) > 0)
                 .toList();
         if (written.isEmpty()) {
             return;
         }
         boolean last = draws.chance(0.6);
         String name = last ? written.get(written.size() - 1) : host.cluster.pick(written);
-        use(disk, name, file -> {
+        withFile(disk, name, file -> {
             long end = writtenBytes(file);
             int bytes = draws.nextBoolean() ? SECTOR_BYTES : 8 * SECTOR_BYTES;
             long offset = (last ? end - 1 : draws.nextLong(end)) / bytes * bytes;
@@ -82,12 +82,12 @@ final class HostFiles {
         flip(directory, snapshots.get(snapshots.size() - 1), draws::nextLong);
     }
 
-    private void flip(Disk directory, String name, Offset chosen) {
-        use(directory, name, file -> {
-            long offset = chosen.within(file.size());
+    private void flip(Disk directory, String name, Offset offsetChoice) {
+        withFile(directory, name, file -> {
+            long offset = offsetChoice.within(file.size());
             host.cluster.world.log(host, () -> "has a flipped bit in " + name + " at " + offset);
-            ByteBuffer one = file.readAll(ByteBuffer.allocate(1), offset);
-            file.writeAll(one.put(0, (byte) (one.get(0) ^ 1)), offset);
+            ByteBuffer oneByte = file.readAll(ByteBuffer.allocate(1), offset);
+            file.writeAll(oneByte.put(0, (byte) (oneByte.get(0) ^ 1)), offset);
             file.force();
             return offset;
         });
@@ -109,7 +109,7 @@ final class HostFiles {
         }
     }
 
-    private static long use(Disk directory, String name, Access access) {
+    private static long withFile(Disk directory, String name, Access access) {
         try (DiskFile file = directory.open(name)) {
             return access.to(file);
         } catch (IOException e) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /** Decides what happens to the frames between simulated hosts. Bundles are opaque, so a fault hits all groups in one. */
 final class HostLinks implements Fates {
 
-    private static final long LONGEST_DELAY_NANOS = 3 * HostCluster.TIMEOUT;
+    private static final long LONGEST_DELAY_NANOS = 3 * HostCluster.ELECTION_TIMEOUT;
 
     /** Frames that this host sends until then are delayed by so much. */
     private record Hold(int host, long untilNanos, long delayNanos) {
@@ -58,7 +58,7 @@ final class HostLinks implements Fates {
     /** Returns how long this frame occupies its stream; 0 if the bandwidth is unlimited. */
     long transmit(SimulatedHost from, int bytes) {
         Long rate = bytesPerSecond.get(from.number);
-        return rate == null ? 0 : arrivesIn(bytes * 1_000_000_000L / rate);
+        return rate == null ? 0 : recordArrival(bytes * 1_000_000_000L / rate);
     }
 
     /** What the host sends during the next {@code sendingNanos} arrives in order, from {@code lateNanos} after that time. */
@@ -86,20 +86,20 @@ final class HostLinks implements Fates {
             return Fate.LOST;
         }
         if (world.nowNanos() < hold.untilNanos && link / SimulatedNetwork.link(1, 0) == hold.host) {
-            return Fate.arrives(arrivesIn(hold.delayNanos));
+            return Fate.arrives(recordArrival(hold.delayNanos));
         }
         return new Fate(
                 false,
-                draws.chance(lateness) ? late() : draws.between(20_000, latencyNanos),
-                draws.chance(repetition) ? late() : -1);
+                draws.chance(lateness) ? lateDelayNanos() : draws.between(20_000, latencyNanos),
+                draws.chance(repetition) ? lateDelayNanos() : -1);
     }
 
     /** Draws the delay of something that arrives late. */
-    long late() {
-        return arrivesIn(draws.logUniform(NetworkProfile.LATE_NANOS + 1, LONGEST_DELAY_NANOS));
+    long lateDelayNanos() {
+        return recordArrival(draws.logUniform(NetworkProfile.LATE_NANOS + 1, LONGEST_DELAY_NANOS));
     }
 
-    private long arrivesIn(long nanos) {
+    private long recordArrival(long nanos) {
         lastLateNanos = Math.max(lastLateNanos, world.nowNanos() + nanos);
         return nanos;
     }

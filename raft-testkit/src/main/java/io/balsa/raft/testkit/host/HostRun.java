@@ -53,7 +53,7 @@ public final class HostRun {
         return new RunResult(
                 cluster.plan,
                 world.hash(),
-                world.happened(),
+                world.eventCount(),
                 world.nowNanos(),
                 cluster.groups.stream()
                         .mapToLong(group -> group.oracle.committed())

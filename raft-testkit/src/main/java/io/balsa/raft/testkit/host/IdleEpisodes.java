@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
@@ -27,9 +27,9 @@ final class IdleEpisodes {
     /** Quiescent groups send nothing (G2), and waking one after its timeouts would have expired costs no election (L4). */
     void stayIdle() {
         // A compaction that failed earlier is retried within ten timeouts, and wakes its group.
-        if (!isSilentFor(draws.chance(0.2) ? 12 * TIMEOUT : 3 * TIMEOUT)) {
-            cluster.pass(12 * TIMEOUT);
-            if (!isSilentFor(12 * TIMEOUT)) {
+        if (!isSilentFor(draws.chance(0.2) ? 12 * ELECTION_TIMEOUT : 3 * ELECTION_TIMEOUT)) {
+            cluster.advance(12 * ELECTION_TIMEOUT);
+            if (!isSilentFor(12 * ELECTION_TIMEOUT)) {
                 throw new Violation("G2", "idle groups keep sending messages");
             }
         }
@@ -37,7 +37,7 @@ final class IdleEpisodes {
             RaftNode leader = group.awaitLeader(group.hosts).node;
             long term = leader.status().term();
             CompletableFuture<?> read = group.read(cluster.pick(group.replicasOn(group.hosts)));
-            cluster.pass(TIMEOUT / 5);
+            cluster.advance(ELECTION_TIMEOUT / 5);
             if (!HostCluster.hasSucceeded(read)
                     || !leader.status().isLeader()
                     || leader.status().term() != term) {
@@ -49,7 +49,7 @@ final class IdleEpisodes {
 
     private boolean isSilentFor(long nanos) {
         long before = sentMessages();
-        cluster.pass(nanos);
+        cluster.advance(nanos);
         return sentMessages() == before;
     }
 
@@ -77,7 +77,7 @@ final class IdleEpisodes {
     void pauseHost() {
         SimulatedHost victim = pickLeadingHost();
         List<SimulatedGroup> led = ledBy(victim);
-        victim.pause(draws.logUniform(TIMEOUT / 2, 6 * TIMEOUT));
+        victim.pause(draws.logUniform(ELECTION_TIMEOUT / 2, 6 * ELECTION_TIMEOUT));
         if (draws.nextBoolean()) {
             cluster.network.reportGone(
                     victim.number, cluster.pick(cluster.hosts).member.id());
@@ -87,10 +87,10 @@ final class IdleEpisodes {
             cluster.await(
                     "G1",
                     "a leader of " + group,
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> !victim.isPaused() || group.leaderOn(others).isPresent());
             group.leaderOn(others).ifPresent(group::startWrite);
-            cluster.pass(TIMEOUT / 10);
+            cluster.advance(ELECTION_TIMEOUT / 10);
             victim.replica(group).ifPresent(group::startRead);
         }
     }
@@ -116,7 +116,7 @@ final class IdleEpisodes {
             cluster.await(
                     "G1",
                     victim + " to step down",
-                    3 * TIMEOUT,
+                    3 * ELECTION_TIMEOUT,
                     () -> ledBy(victim).isEmpty());
         }
     }
@@ -129,7 +129,7 @@ final class IdleEpisodes {
         List<SimulatedGroup> led = ledBy(victim.host).contains(group) ? List.of(group) : List.of();
         cluster.hosts.forEach(peer -> cluster.links.cut(victim.host, peer));
         victim.fail();
-        cluster.pass(draws.between(0, TIMEOUT / 2));
+        cluster.advance(draws.between(0, ELECTION_TIMEOUT / 2));
         cluster.links.reconnect();
         awaitFailover(victim.host, led);
         if (group.survives(victim.host)) {
@@ -144,7 +144,7 @@ final class IdleEpisodes {
         CompletableFuture<Void> stall = victim.inSync.blockDuring(() -> {
             cluster.coverage.count(HostCounter.DISK_STALLS);
             cluster.world.log(victim.host, () -> "has a stalled disk");
-            cluster.pass(config.maxSyncDelay().toNanos() + 2 * TIMEOUT);
+            cluster.advance(config.maxSyncDelay().toNanos() + 2 * ELECTION_TIMEOUT);
             cluster.groups.forEach(other -> victim.host.replica(other).ifPresent(other::startWrite));
             writeWithout(victim.host);
             if (group.replicasOn(group.hosts).stream().anyMatch(peer -> peer.considersLive(victim.host))) {
@@ -152,11 +152,11 @@ final class IdleEpisodes {
             }
         });
         group.leaderOn(group.hosts).ifPresent(group::startWrite);
-        cluster.finish("a sync", stall);
+        cluster.awaitResult("a sync", stall);
     }
 
     private SimulatedHost pickLeadingHost() {
-        cluster.pass(draws.between(0, 2 * TIMEOUT));
+        cluster.advance(draws.between(0, 2 * ELECTION_TIMEOUT));
         return cluster.pick(cluster.groups).awaitLeader(cluster.hosts).host;
     }
 
@@ -191,7 +191,7 @@ final class IdleEpisodes {
             cluster.await(
                     "G2",
                     group + " to quiesce without " + victim,
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> group.isQuiescentOn(group.without(victim)));
         }
     }

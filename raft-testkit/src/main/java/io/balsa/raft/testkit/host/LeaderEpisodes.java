@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftException;
@@ -32,7 +32,7 @@ final class LeaderEpisodes {
         for (int i = 1 + draws.nextInt(3); i > 0; i--) {
             group.startWrite(leader);
         }
-        cluster.pass(TIMEOUT / 10);
+        cluster.advance(ELECTION_TIMEOUT / 10);
         if (draws.nextBoolean()) {
             leader.fail();
             cluster.links.reconnect();
@@ -51,10 +51,10 @@ final class LeaderEpisodes {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedReplica leader = group.awaitLeader(group.hosts);
         Levels before = activeLevels(leader);
-        Levels wanted = new Levels(before.library(), before.application() + 1);
+        Levels target = new Levels(before.library(), before.application() + 1);
         CompletableFuture<Void> appended = leader.onNextActivation(() -> isolate(group, leader.host));
-        CompletableFuture<Levels> request = leader.node.features().activate(wanted);
-        cluster.await("F3", "an activation to be appended", PATIENCE, appended::isDone);
+        CompletableFuture<Levels> request = leader.node.features().activate(target);
+        cluster.await("F3", "an activation to be appended", MAX_WAIT, appended::isDone);
         List<SimulatedHost> others = group.without(leader.host);
         group.retryUntilDone(others, group::write);
         boolean overwritten = group.awaitLeader(others).level() == before.application();
@@ -64,20 +64,20 @@ final class LeaderEpisodes {
             default -> {}
         }
         cluster.settle();
-        cluster.await("F3", "the request for a deposed leader's activation to end", TIMEOUT, request::isDone);
+        cluster.await("F3", "the request for a deposed leader's activation to end", ELECTION_TIMEOUT, request::isDone);
         if (overwritten) {
             cluster.coverage.count(HostCounter.ACTIVATIONS_OVERWRITTEN);
             if (!(request.handle((levels, failure) -> failure).join() instanceof RaftException)) {
                 throw new Violation("F3", "an overwritten activation ended as " + request);
             }
         }
-        requireActive(group, overwritten ? before : wanted);
+        requireActive(group, overwritten ? before : target);
         if (draws.nextBoolean()) {
             group.moveLeaderTo(leader.host);
         }
-        group.retryUntilDone(group.hosts, current -> current.node.features().activate(wanted));
+        group.retryUntilDone(group.hosts, current -> current.node.features().activate(target));
         cluster.settle();
-        requireActive(group, wanted);
+        requireActive(group, target);
     }
 
     /** In a large group, one follower may still receive the entry. It then survives only if that follower is elected. */
@@ -86,7 +86,7 @@ final class LeaderEpisodes {
         for (SimulatedHost peer : cluster.hosts) {
             cluster.links.cut(peer, leader);
             if (peer.equals(spared)) {
-                cluster.world.in(TIMEOUT / 20, () -> cluster.links.cut(leader, peer));
+                cluster.world.in(ELECTION_TIMEOUT / 20, () -> cluster.links.cut(leader, peer));
             } else {
                 cluster.links.cut(leader, peer);
             }
@@ -106,7 +106,7 @@ final class LeaderEpisodes {
     }
 
     private Levels activeLevels(SimulatedReplica replica) {
-        return cluster.finish(
+        return cluster.awaitResult(
                         "the levels of " + replica, replica.node.features().status())
                 .active();
     }

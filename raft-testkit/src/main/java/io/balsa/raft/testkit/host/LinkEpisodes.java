@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
@@ -32,18 +32,18 @@ final class LinkEpisodes {
         cluster.links.limit(host, draws.between(16 << 10, 24 << 10));
         for (int i = 0; i < HOT_COMMANDS; i++) {
             hot.leaderOn(hot.hosts).ifPresent(leader -> hot.startWrite(leader, 900));
-            cluster.pass(TIMEOUT / 200);
+            cluster.advance(ELECTION_TIMEOUT / 200);
         }
         for (SimulatedGroup group : cold) {
             CompletableFuture<?> write = group.write(group.awaitLeader(group.hosts), Long.BYTES);
             cluster.await(
                     "G3",
                     "a write of " + group + " on the congested links of " + host,
-                    3 * TIMEOUT / 2,
+                    3 * ELECTION_TIMEOUT / 2,
                     () -> HostCluster.hasSucceeded(write));
             cluster.coverage.count(HostCounter.CONGESTED_WRITES);
         }
-        cluster.pass(draws.between(0, 2 * TIMEOUT));
+        cluster.advance(draws.between(0, 2 * ELECTION_TIMEOUT));
     }
 
     /**
@@ -56,11 +56,11 @@ final class LinkEpisodes {
                 draws.chance(0.8) ? group.awaitLeader(group.hosts) : cluster.pick(group.replicasOn(group.hosts));
         SimulatedHost host = victim.host;
         group.startWrite(group.awaitLeader(group.hosts));
-        cluster.pass(draws.between(0, TIMEOUT / 4));
-        long sendingNanos = draws.between(TIMEOUT / 10, TIMEOUT / 2);
-        long lateNanos = draws.logUniform(TIMEOUT / 10, 4 * TIMEOUT);
+        cluster.advance(draws.between(0, ELECTION_TIMEOUT / 4));
+        long sendingNanos = draws.between(ELECTION_TIMEOUT / 10, ELECTION_TIMEOUT / 2);
+        long lateNanos = draws.logUniform(ELECTION_TIMEOUT / 10, 4 * ELECTION_TIMEOUT);
         cluster.links.hold(host, sendingNanos, lateNanos);
-        cluster.pass(sendingNanos);
+        cluster.advance(sendingNanos);
         boolean crashes = draws.nextBoolean();
         if (crashes) {
             host.crash();
@@ -70,12 +70,12 @@ final class LinkEpisodes {
         }
         cluster.coverage.count(HostCounter.FAILURES_BEFORE_SIGNALS);
         if (draws.nextBoolean()) {
-            cluster.pass(draws.between(0, lateNanos));
-            host.repair();
+            cluster.advance(draws.between(0, lateNanos));
+            host.recover();
             cluster.coverage.count(HostCounter.RESTARTS_BEFORE_SIGNALS);
             return;
         }
-        cluster.pass(sendingNanos + lateNanos);
+        cluster.advance(sendingNanos + lateNanos);
         for (SimulatedGroup each : crashes ? cluster.groups : List.of(group)) {
             if (each.survives(host)) {
                 each.awaitLeader(each.hosts);
@@ -86,7 +86,7 @@ final class LinkEpisodes {
 
     private void reportGoneLate(SimulatedHost gone, SimulatedHost peer) {
         if (!peer.equals(gone) && draws.nextBoolean()) {
-            cluster.world.in(cluster.links.late(), () -> {
+            cluster.world.in(cluster.links.lateDelayNanos(), () -> {
                 cluster.network.reportUnreachable(peer.number, gone.member.id());
                 cluster.network.reportGone(peer.number, gone.member.id());
                 if (gone.isUp()) {

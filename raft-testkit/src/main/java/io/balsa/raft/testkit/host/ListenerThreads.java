@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
 
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
@@ -31,9 +31,9 @@ final class ListenerThreads implements Executor {
         waiting.add(call);
         if (draws.chance(0.2)) {
             host.cluster.coverage.count(HostCounter.LATE_LISTENER_CALLS);
-            runIn(draws.between(TIMEOUT / 2, 3 * TIMEOUT), call);
+            runIn(draws.between(ELECTION_TIMEOUT / 2, 3 * ELECTION_TIMEOUT), call);
         } else {
-            runIn(draws.logUniform(10_000, TIMEOUT / 100), call);
+            runIn(draws.logUniform(10_000, ELECTION_TIMEOUT / 100), call);
         }
     }
 

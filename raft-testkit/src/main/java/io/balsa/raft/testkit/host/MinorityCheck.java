@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.testkit.coverage.HostCounter;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class MinorityCheck {
     /** Ends the faults, and checks L9 after the very event that makes health clean. Returns false if none does. */
     boolean checkOnceHealthy() {
         cluster.endFaults();
-        if (!cluster.passUntil(PATIENCE, this::isHealthClean)) {
+        if (!cluster.advanceUntil(MAX_WAIT, this::isHealthClean)) {
             return false;
         }
         if (!cluster.isSettled()) {

@@ -42,7 +42,7 @@ final class ReplicaDatabase {
             }
         }
         check();
-        if (host.diskFaults().reaches(step)) {
+        if (host.diskFaults().onDatabaseStep(step)) {
             host.cluster.world.log(host, () -> "loses power at " + step + " of " + group);
             host.cluster.coverage.count(HostCounter.CRASHES_IN_DATABASES);
         }

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.cluster.Membership;
@@ -29,7 +29,7 @@ final class ReplicaEpisodes {
     void deleteAndRejoin() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost host = cluster.pick(group.hosts);
-        requireKept(group, host);
+        requireDeletionRefused(group, host);
         cluster.links.degrade(0, 0, 0.5);
         group.retryUntilDone(group.hosts, group::write);
         boolean removed = draws.nextBoolean();
@@ -37,7 +37,7 @@ final class ReplicaEpisodes {
             remove(group, host);
         }
         delete(group, host, removed ? RaftHost::delete : RaftHost::destroy);
-        if (cluster.finish(
+        if (cluster.awaitResult(
                 "a refusal",
                 host.runtime()
                         .create(group.id, Membership.ofVoters(List.of(host.member)))
@@ -45,7 +45,7 @@ final class ReplicaEpisodes {
             throw new Violation("G4", host + " bootstrapped the deleted " + group + " again");
         }
         group.retryUntilDone(group.without(host), group::write);
-        cluster.pass(draws.logUniform(TIMEOUT / 100, 3 * TIMEOUT));
+        cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 100, 3 * ELECTION_TIMEOUT));
         join(group, host);
         if (draws.nextBoolean()) {
             host.crash(); // the log still has the old replica's records
@@ -58,8 +58,9 @@ final class ReplicaEpisodes {
         cluster.coverage.count(HostCounter.REJOINS);
     }
 
-    private void requireKept(SimulatedGroup group, SimulatedHost host) {
-        if (cluster.finish("a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
+    private void requireDeletionRefused(SimulatedGroup group, SimulatedHost host) {
+        if (cluster.awaitResult(
+                "a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
             throw new Violation("G4", host + " deleted a replica that " + group + " counts on");
         }
     }
@@ -67,46 +68,48 @@ final class ReplicaEpisodes {
     /** In half of the cases the host is down meanwhile, and returns with an obsolete replica. */
     private void remove(SimulatedGroup group, SimulatedHost host) {
         MembershipChange removal = MembershipChange.begin().remove(host.member.id());
-        boolean missed = draws.nextBoolean();
-        if (missed && draws.nextBoolean()) {
+        boolean missesRemoval = draws.nextBoolean();
+        if (missesRemoval && draws.nextBoolean()) {
             MembershipChange demotion = MembershipChange.begin().demote(host.member.id());
             group.retryUntilDone(group.hosts, leader -> leader.node.membership().ensure(demotion));
-            cluster.pass(TIMEOUT / 2); // a learner does not campaign, so it must ask
+            cluster.advance(ELECTION_TIMEOUT / 2); // a learner does not campaign, so it must ask
         }
-        if (missed) {
+        if (missesRemoval) {
             host.crash();
         }
         group.retryUntilDone(group.hosts, leader -> leader.node.membership().ensure(removal));
         cluster.coverage.count(Counter.SIMPLE_CHANGES);
-        cluster.coverage.count(missed ? HostCounter.MISSED_REMOVALS : HostCounter.PROMPT_DELETIONS);
-        if (missed) {
-            cluster.pass(3 * TIMEOUT); // the leader stops sending to it
+        cluster.coverage.count(missesRemoval ? HostCounter.MISSED_REMOVALS : HostCounter.PROMPT_DELETIONS);
+        if (missesRemoval) {
+            cluster.advance(3 * ELECTION_TIMEOUT); // the leader stops sending to it
             host.start();
             cluster.await(
                     "G2",
                     "the obsolete replica on " + host + " to report its removal and quiesce",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> host.replica(group)
-                            .filter(SimulatedReplica::restsAsObsolete)
+                            .filter(SimulatedReplica::isRemovedAndQuiescent)
                             .isPresent());
         }
     }
 
     private void delete(
-            SimulatedGroup group, SimulatedHost host, BiFunction<RaftHost, Integer, CompletableFuture<Void>> how) {
+            SimulatedGroup group,
+            SimulatedHost host,
+            BiFunction<RaftHost, Integer, CompletableFuture<Void>> operation) {
         group.oracle.expectTombstone(host.member.id());
         while (host.runtime().groups().contains(group.id)) {
             cluster.world.log(host, () -> "deletes " + group);
             host.diskFaults().cutPowerAfter(draws.nextBoolean() ? (int) draws.logUniform(1, 16) : 0);
-            CompletableFuture<Void> deletion = how.apply(host.runtime(), group.id);
-            cluster.await("G3", "a deletion", PATIENCE, () -> deletion.isDone() || !host.isUp());
+            CompletableFuture<Void> deletion = operation.apply(host.runtime(), group.id);
+            cluster.await("G3", "a deletion", MAX_WAIT, () -> deletion.isDone() || !host.isUp());
             if (host.isUp()) {
                 deletion.join();
                 if (draws.nextBoolean()) {
                     host.crash();
                 }
             }
-            host.repair();
+            host.recover();
         }
     }
 
@@ -123,27 +126,27 @@ final class ReplicaEpisodes {
         SimulatedHost host = cluster.pick(outside);
         cluster.hosts.forEach(peer -> cluster.links.cut(peer, host));
         group.addLearner(host);
-        cluster.pass(2 * TIMEOUT);
+        cluster.advance(2 * ELECTION_TIMEOUT);
         boolean connected = draws.nextBoolean();
         if (connected) {
             cluster.links.reconnect();
-            cluster.pass(TIMEOUT);
+            cluster.advance(ELECTION_TIMEOUT);
         }
         join(group, host);
         if (connected) {
-            requireKept(group, host);
+            requireDeletionRefused(group, host);
             cluster.coverage.count(HostCounter.JOINERS_KEPT);
         }
-        cluster.pass(TIMEOUT);
+        cluster.advance(ELECTION_TIMEOUT);
         cluster.links.reconnect();
         group.hosts.add(host);
         cluster.await(
-                "G2", "the learner on " + host + " to catch up", PATIENCE, () -> group.isQuiescentOn(group.hosts));
+                "G2", "the learner on " + host + " to catch up", MAX_WAIT, () -> group.isQuiescentOn(group.hosts));
         group.promote(host);
     }
 
     private void join(SimulatedGroup group, SimulatedHost host) {
         cluster.world.log(host, () -> "joins " + group);
-        cluster.finish("a join", host.runtime().join(group.id, List.of(cluster.pick(group.without(host)).member)));
+        cluster.awaitResult("a join", host.runtime().join(group.id, List.of(cluster.pick(group.without(host)).member)));
     }
 }

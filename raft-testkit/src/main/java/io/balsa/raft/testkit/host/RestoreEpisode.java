@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostClients.LONG_TIMEOUT;
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostClients.LONG_CLIENT_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.RaftNode;
@@ -13,7 +13,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
-import io.balsa.raft.testkit.host.HostClients.Demand;
+import io.balsa.raft.testkit.host.HostClients.RetriedRequest;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,29 +33,29 @@ final class RestoreEpisode {
     private static final int CLIENTS = 4;
 
     /** A group's exported snapshot, the count that it must have at least, and the host to restore it on. */
-    private record Backup(SimulatedGroup group, ByteArrayOutputStream file, long leastCount, SimulatedHost host) {}
+    private record Backup(SimulatedGroup group, ByteArrayOutputStream file, long minCount, SimulatedHost host) {}
 
     private final HostCluster cluster;
     private final HostClients clients;
     private final Draws draws;
-    private final SimulatedGroup busy;
+    private final SimulatedGroup writtenGroup;
 
     RestoreEpisode(HostCluster cluster) {
         this.cluster = cluster;
         clients = cluster.clients;
         draws = cluster.draws;
-        busy = cluster.pick(cluster.groups);
+        writtenGroup = cluster.pick(cluster.groups);
     }
 
     void run() {
-        List<CheckedClient> old = new ArrayList<>(connectAndWrite(1));
-        clients.request(busy);
+        List<CheckedClient> oldClients = new ArrayList<>(connectAndWrite(1));
+        clients.request(writtenGroup);
         List<Backup> backups =
                 draws.chance(0.75) ? cluster.groups.stream().map(this::backUp).toList() : List.of();
-        old.addAll(connectAndWrite(CLIENTS));
+        oldClients.addAll(connectAndWrite(CLIENTS));
         cluster.clientLinks.degrade(0.2);
         cluster.groups.forEach(clients::request);
-        cluster.pass(draws.logUniform(TIMEOUT / 1000, TIMEOUT / 10));
+        cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 1000, ELECTION_TIMEOUT / 10));
 
         loseAllDisks();
         if (backups.isEmpty()) {
@@ -65,16 +65,16 @@ final class RestoreEpisode {
         }
         cluster.clientLinks.heal();
 
-        List<CheckedClient> fresh = connectAndWrite(CLIENTS);
-        write(fresh);
-        old.stream().filter(client -> draws.chance(0.3)).forEach(this::readOwnWrite);
-        write(old);
+        List<CheckedClient> newClients = connectAndWrite(CLIENTS);
+        write(newClients);
+        oldClients.stream().filter(client -> draws.chance(0.3)).forEach(this::readOwnWrite);
+        write(oldClients);
         backups.forEach(this::addOtherHosts);
-        Stream.concat(old.stream(), fresh.stream()).forEach(CheckedClient::kill);
+        Stream.concat(oldClients.stream(), newClients.stream()).forEach(CheckedClient::kill);
     }
 
     private List<CheckedClient> connectAndWrite(int count) {
-        List<CheckedClient> connected = Stream.generate(() -> clients.connect(LONG_TIMEOUT))
+        List<CheckedClient> connected = Stream.generate(() -> clients.connect(LONG_CLIENT_TIMEOUT))
                 .limit(count)
                 .toList();
         write(connected);
@@ -86,16 +86,17 @@ final class RestoreEpisode {
                 "L2",
                 "around a restore",
                 writers.stream()
-                        .map(client -> new Demand(client, busy, () -> client.writeAnonymously(busy)))
+                        .map(client ->
+                                new RetriedRequest(client, writtenGroup, () -> client.writeAnonymously(writtenGroup)))
                         .toList());
     }
 
     private void readOwnWrite(CheckedClient client) {
-        cluster.await("L2", "a read of " + client + " to end", PATIENCE, client.readOwnWrite(busy)::isDone);
+        cluster.await("L2", "a read of " + client + " to end", MAX_WAIT, client.readOwnWrite(writtenGroup)::isDone);
     }
 
     private Backup backUp(SimulatedGroup group) {
-        long leastCount = group.history.now().count();
+        long minCount = group.history.now().count();
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         group.retryUntilDone(group.hosts, leader -> {
             RaftNode node = leader.node;
@@ -104,7 +105,7 @@ final class RestoreEpisode {
                     .thenCompose(index -> node.snapshots().covering(index))
                     .thenCompose(snapshot -> node.snapshots().export(file));
         });
-        return new Backup(group, file, leastCount, cluster.pick(group.hosts));
+        return new Backup(group, file, minCount, cluster.pick(group.hosts));
     }
 
     /** Until the clients' links heal, no command can change a count that is still to be read from the restored replica. */
@@ -112,7 +113,7 @@ final class RestoreEpisode {
         cluster.world.log("all hosts", () -> "lose their disks");
         cluster.hosts.forEach(SimulatedHost::crash);
         cluster.hosts.forEach(cluster.clientLinks::cut);
-        cluster.pass(cluster.links.heal() + draws.between(TIMEOUT / 2, 2 * TIMEOUT));
+        cluster.advance(cluster.links.heal() + draws.between(ELECTION_TIMEOUT / 2, 2 * ELECTION_TIMEOUT));
         cluster.hosts.forEach(SimulatedHost::replaceDisk);
     }
 
@@ -133,9 +134,9 @@ final class RestoreEpisode {
         cluster.hosts.forEach(SimulatedHost::start);
         for (Backup backup : backups) {
             SimulatedReplica replica = backup.group.awaitLeader(List.of(backup.host));
-            long count =
-                    cluster.finish("a read of the backup", replica.node.read(ReadPolicy.LINEARIZABLE, replica::count));
-            if (count < backup.leastCount) {
+            long count = cluster.awaitResult(
+                    "a read of the backup", replica.node.read(ReadPolicy.LINEARIZABLE, replica::count));
+            if (count < backup.minCount) {
                 throw new Violation("R6", "the backup of " + backup.group + " lacks an acknowledged command");
             }
             backup.group.history.onRestored(count);
@@ -160,7 +161,7 @@ final class RestoreEpisode {
     private void addOtherHosts(Backup backup) {
         SimulatedGroup group = backup.group;
         for (SimulatedHost host : group.without(backup.host)) {
-            cluster.finish("a join", host.runtime().join(group.id, List.of(backup.host.member)));
+            cluster.awaitResult("a join", host.runtime().join(group.id, List.of(backup.host.member)));
             group.addLearner(host);
             group.promote(host);
         }

@@ -88,7 +88,7 @@ final class SimulatedGroup {
         cluster.await(
                 "G1",
                 "a leader of " + this + " on " + among,
-                HostCluster.PATIENCE,
+                HostCluster.MAX_WAIT,
                 () -> leaderOn(among).isPresent());
         return leaderOn(among).orElseThrow();
     }
@@ -104,7 +104,7 @@ final class SimulatedGroup {
     /** Whether each of its hosts runs a replica that votes from its current store. */
     boolean isComplete() {
         List<SimulatedReplica> replicas = replicasOn(hosts);
-        return replicas.size() == hosts.size() && replicas.stream().allMatch(SimulatedReplica::isKnownVoter);
+        return replicas.size() == hosts.size() && replicas.stream().allMatch(SimulatedReplica::votesWithCurrentStore);
     }
 
     boolean isQuiescentOn(List<SimulatedHost> among) {
@@ -115,16 +115,18 @@ final class SimulatedGroup {
     }
 
     void awaitQuiescence() {
-        cluster.await("G2", this + " to quiesce", HostCluster.PATIENCE, () -> isQuiescentOn(hosts));
+        cluster.await("G2", this + " to quiesce", HostCluster.MAX_WAIT, () -> isQuiescentOn(hosts));
     }
 
     // --- clients ---
 
     /** Repeats a request to the leader among these hosts until it succeeds (G3). */
     void retryUntilDone(List<SimulatedHost> among, Function<SimulatedReplica, CompletableFuture<?>> request) {
-        for (long end = cluster.world.nowNanos() + HostCluster.PATIENCE; ; cluster.pass(HostCluster.TIMEOUT / 5)) {
+        for (long end = cluster.world.nowNanos() + HostCluster.MAX_WAIT;
+                ;
+                cluster.advance(HostCluster.ELECTION_TIMEOUT / 5)) {
             CompletableFuture<?> result = request.apply(awaitLeader(among));
-            cluster.await("G3", "a request to " + this, HostCluster.PATIENCE, result::isDone);
+            cluster.await("G3", "a request to " + this, HostCluster.MAX_WAIT, result::isDone);
             if (!result.isCompletedExceptionally()) {
                 return;
             }
@@ -222,10 +224,10 @@ final class SimulatedGroup {
     /** Checks the outcome of a linearizable read that has just begun. */
     <T> void checkRead(CompletableFuture<T> result, ToLongFunction<T> count) {
         CounterHistory.Start start = history.now();
-        var unused = result.whenComplete((answer, failure) -> check(() -> {
+        var unused = result.whenComplete((value, failure) -> check(() -> {
             if (failure == null) {
                 cluster.answers.count(OutcomeCounts.Kind.READ);
-                history.onRead(count.applyAsLong(answer), start);
+                history.onRead(count.applyAsLong(value), start);
             } else {
                 onFailed(OutcomeCounts.Kind.READ_REFUSED, failure);
             }

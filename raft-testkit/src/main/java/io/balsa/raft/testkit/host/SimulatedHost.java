@@ -52,7 +52,7 @@ final class SimulatedHost extends SimulatedProcess {
     private final boolean scrubs;
     private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
     // the store that the application's data belongs to
-    private final SortedMap<Integer, Long> dataByGroup = new TreeMap<>();
+    private final SortedMap<Integer, Long> dataStoreIds = new TreeMap<>();
     private final SortedMap<Integer, ReplicaDatabase> databases = new TreeMap<>();
     private final Set<Long> deletedStores = new TreeSet<>();
 
@@ -76,15 +76,15 @@ final class SimulatedHost extends SimulatedProcess {
         this.number = number;
         member = Member.of(number, SimulatedNetwork.address(number, 0));
         this.draws = draws;
-        int dedicated = draws.nextInt(8);
-        int crowd = draws.nextInt(6); // of at most five groups
+        int dedicatedGroup = draws.nextInt(8);
+        int overloadThreshold = draws.nextInt(6); // of at most five groups
         limits = new HostParts.Limits(
                 1 + draws.nextInt(2),
                 2,
                 1,
                 1 << draws.nextInt(4),
-                crowd,
-                group -> group == dedicated,
+                overloadThreshold,
+                group -> group == dedicatedGroup,
                 1 + draws.nextInt(2));
         scrubs = draws.nextBoolean();
         listeners = new ListenerThreads(this, draws);
@@ -136,7 +136,7 @@ final class SimulatedHost extends SimulatedProcess {
         }
         starting = false;
         crashIfDiskFailed();
-        cluster.pass(0);
+        cluster.advance(0);
     }
 
     private NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams) {
@@ -147,30 +147,30 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     /** Ends this host's faults, and restarts it or its stopped replicas. */
-    void repair() {
+    void recover() {
         diskFaults().endFaults();
         restoreDiskSpace();
-        cluster.pass(Math.max(pausedUntilNanos(), backlogUntilNanos) - cluster.world.nowNanos());
+        cluster.advance(Math.max(pausedUntilNanos(), backlogUntilNanos) - cluster.world.nowNanos());
         if (!isUp()) {
             start();
         }
         for (SimulatedGroup group : cluster.groups) {
             if (runtime().groups().contains(group.id) && replica(group).isEmpty()) {
-                cluster.finish("a restart of " + group, runtime().restart(group.id));
+                cluster.awaitResult("a restart of " + group, runtime().restart(group.id));
             }
         }
-        if (!runtime().groups().equals(dataByGroup.keySet())) {
+        if (!runtime().groups().equals(dataStoreIds.keySet())) {
             throw new Violation(
                     "G4",
                     this + " has the groups " + runtime().groups() + ", but application data of "
-                            + dataByGroup.keySet());
+                            + dataStoreIds.keySet());
         }
     }
 
     /** The host is down, and loses its disk with the application's data. */
     void replaceDisk() {
         replaceDisk("disk of host " + number);
-        dataByGroup.clear();
+        dataStoreIds.clear();
         databases.clear();
     }
 
@@ -221,7 +221,7 @@ final class SimulatedHost extends SimulatedProcess {
         databases.values().forEach(ReplicaDatabase::crash);
 
         if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
-            cluster.network.refuseFor(number);
+            cluster.network.closeConnectionsOf(number);
         }
     }
 
@@ -230,7 +230,7 @@ final class SimulatedHost extends SimulatedProcess {
         if (diskFaults().hasLostPower()) {
             cluster.coverage.count(HostCounter.POWER_CUTS);
         }
-        if (diskFaults().hasLostPower() || diskFaults().hasHit()) {
+        if (diskFaults().hasLostPower() || diskFaults().hasInjectedError()) {
             crash();
         }
     }
@@ -272,7 +272,7 @@ final class SimulatedHost extends SimulatedProcess {
     // --- checks ---
 
     void onFailure(Object where, Throwable cause) {
-        boolean injected = (diskFaults().hasLostPower() || diskFaults().hasHit())
+        boolean injected = (diskFaults().hasLostPower() || diskFaults().hasInjectedError())
                 && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isStorageFailure(cause));
         if (!injected) {
             cluster.fail(where, cause);
@@ -284,7 +284,7 @@ final class SimulatedHost extends SimulatedProcess {
         if (deletedStores.contains(storeId)) {
             throw new Violation("G4", "a deleted replica is back");
         }
-        if (dataByGroup.computeIfAbsent(group.id, id -> storeId) != storeId) {
+        if (dataStoreIds.computeIfAbsent(group.id, id -> storeId) != storeId) {
             throw new Violation("G4", "a new store finds the application data of an earlier one");
         }
     }
@@ -292,7 +292,7 @@ final class SimulatedHost extends SimulatedProcess {
     private void deleteData(int group) {
         touchDisk();
         databases.remove(group);
-        Optional.ofNullable(dataByGroup.remove(group)).ifPresent(deletedStores::add);
+        Optional.ofNullable(dataStoreIds.remove(group)).ifPresent(deletedStores::add);
         if (starting) {
             cluster.coverage.count(HostCounter.DELETIONS_RESUMED);
         }
@@ -312,10 +312,10 @@ final class SimulatedHost extends SimulatedProcess {
 
     @Override
     public long cycleNanos(Agent agent) {
-        boolean computes = agent.name().startsWith("consensus")
+        boolean cpuBound = agent.name().startsWith("consensus")
                 || agent.name().startsWith("apply")
                 || agent.name().equals("beat");
-        return computes ? draws.between(1_000, 50_000) : draws.between(32_000, 64_000) << draws.nextInt(8);
+        return cpuBound ? draws.between(1_000, 50_000) : draws.between(32_000, 64_000) << draws.nextInt(8);
     }
 
     @Override

@@ -35,7 +35,7 @@ import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.ForwardingStorage;
-import io.balsa.raft.testkit.world.HostedMachine;
+import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import io.balsa.raft.testkit.world.Trace;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedReplica implements Probe {
 
     /** A failure that the simulator injected. */
-    private static final class Injected extends RuntimeException {
+    private static final class InjectedFailure extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -95,7 +95,7 @@ final class SimulatedReplica implements Probe {
                 id,
                 initial,
                 withTraits(),
-                new Store(storage),
+                new ObservedStorage(storage),
                 transport,
                 cluster.plan.config(),
                 Runnable::run,
@@ -118,9 +118,9 @@ final class SimulatedReplica implements Probe {
     private StateMachine withTraits() {
         Optional<SimulatedCheckpoints> checkpoints =
                 group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
-        HostedMachine hosted =
-                new HostedMachine(machine, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
-        return group.application.has(Trait.BATCH_APPLY) ? hosted.batched() : hosted.unbatched();
+        MachineAdapter adapter =
+                new MachineAdapter(machine, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
+        return group.application.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
 
     private LeadershipListener.Registration register(CheckedListener added) {
@@ -148,7 +148,7 @@ final class SimulatedReplica implements Probe {
     private AgentScheduler.Handle schedule(Agent agent, AgentScheduler.FailureHandler handler) {
         return seams.scheduler().start(agent, (failed, cause) -> {
             running = false;
-            if (cause instanceof Injected) {
+            if (cause instanceof InjectedFailure) {
                 cluster.coverage.count(HostCounter.REPLICAS_FAILED);
             } else {
                 host.onFailure(this, cause);
@@ -177,7 +177,7 @@ final class SimulatedReplica implements Probe {
         return seams.hosting().orElseThrow().isLive(peer.member.id());
     }
 
-    boolean isKnownVoter() {
+    boolean votesWithCurrentStore() {
         Membership membership = node.status().membership();
         return membership.isVoter(id)
                 && membership.storeOf(id) == node.identity().storeId();
@@ -188,7 +188,7 @@ final class SimulatedReplica implements Probe {
         return quiescent && own.term() == leader.term() && own.appliedIndex() == leader.lastIndex();
     }
 
-    boolean restsAsObsolete() {
+    boolean isRemovedAndQuiescent() {
         return quiescent && node.health().has(RaftHealth.Kind.NO_MEMBER);
     }
 
@@ -221,7 +221,7 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onStep(RaftCore core, Input input) {
         if (failing) {
-            throw new Injected();
+            throw new InjectedFailure();
         }
         oracle.onStep(id, core, input);
         if (input instanceof Input.FromHost fromHost) {
@@ -235,7 +235,7 @@ final class SimulatedReplica implements Probe {
     private void onFromHost(Input.FromHost input) {
         if (input instanceof Input.SpaceNeeded) {
             cluster.coverage.count(HostCounter.COMPACTIONS);
-        } else if (input instanceof Input.Crowded flood && flood.crowded()) {
+        } else if (input instanceof Input.Crowded load && load.crowded()) {
             cluster.coverage.count(HostCounter.CROWDED);
         } else if (input instanceof Input.ElectionsAllowed turn) {
             if (turn.allowed()) {
@@ -249,7 +249,7 @@ final class SimulatedReplica implements Probe {
 
     @Override
     public void onReady(RaftCore core, Ready ready) {
-        cluster.world.note(ready.term() * 31 + ready.commitIndex());
+        cluster.world.addToHash(ready.term() * 31 + ready.commitIndex());
         for (Notice notice : ready.notices()) {
             cluster.world.log(this, notice::toString);
             if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
@@ -359,9 +359,9 @@ final class SimulatedReplica implements Probe {
         return group + " on " + host;
     }
 
-    private final class Store extends ForwardingStorage {
+    private final class ObservedStorage extends ForwardingStorage {
 
-        Store(Storage storage) {
+        ObservedStorage(Storage storage) {
             super(storage);
         }
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.host;
 
-import static io.balsa.raft.testkit.host.HostCluster.PATIENCE;
-import static io.balsa.raft.testkit.host.HostCluster.TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.ELECTION_TIMEOUT;
+import static io.balsa.raft.testkit.host.HostCluster.MAX_WAIT;
 
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
@@ -46,7 +46,7 @@ final class StorageEpisodes {
         }
         host.start();
         if (draws.chance(0.3)) {
-            cluster.pass(draws.logUniform(TIMEOUT / 100, 2 * TIMEOUT));
+            cluster.advance(draws.logUniform(ELECTION_TIMEOUT / 100, 2 * ELECTION_TIMEOUT));
             host.crash();
         }
     }
@@ -66,7 +66,7 @@ final class StorageEpisodes {
             cluster.await(
                     "G6",
                     victim + " to replace its corrupt snapshot",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> victim.publishedSnapshots() > published);
             cluster.coverage.count(HostCounter.SNAPSHOTS_SCRUBBED);
         }
@@ -111,7 +111,7 @@ final class StorageEpisodes {
                 host.diskFaults().cutPowerAfter((int) draws.logUniform(20, 400));
             }
             host.start();
-            cluster.pass(TIMEOUT);
+            cluster.advance(ELECTION_TIMEOUT);
         }
     }
 

@@ -13,7 +13,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.Ledger;
-import io.balsa.raft.testkit.world.HostedMachine;
+import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,9 +54,9 @@ public final class DatabaseScenario {
     private void refuseMismatches() {
         Replica original = newReplica(cluster.newStore(1, 1));
         runAlone(original, 1);
-        Replica twin = newReplica(cluster.newStore(1, 1));
-        runAlone(twin, 1);
-        requireRefusal(new Replica(twin.store, original.database), "another store");
+        Replica unrelated = newReplica(cluster.newStore(1, 1));
+        runAlone(unrelated, 1);
+        requireRefusal(new Replica(unrelated.store, original.database), "another store");
 
         Replica backup = newReplica(copyOf(original.store));
         int writes = 2 + draws.nextInt(4);
@@ -118,13 +118,13 @@ public final class DatabaseScenario {
         cluster.get(id).journal().add("stray row");
         cluster.write("hides the row", 1, 2, 3);
         if (draws.nextBoolean()) {
-            cluster.finish(cluster.get(id).node().snapshots().trigger()).join();
+            cluster.awaitDone(cluster.get(id).node().snapshots().trigger()).join();
         }
 
         cluster.network().endFaults(); // a lost hash report is only replaced at the next checkpoint, and there is none
         restartBeforeReport(victim);
         cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
-        cluster.pass(10 * LifecycleCluster.SECOND);
+        cluster.advance(10 * LifecycleCluster.SECOND);
         require(isQuarantined(id), "a restart hid a divergence");
 
         cluster.killAll();
@@ -133,7 +133,7 @@ public final class DatabaseScenario {
 
         replicas.forEach(this::start);
         start(victim, NodeParts.Options.DEFAULT.withRebuildState());
-        cluster.pass(LifecycleCluster.SECOND);
+        cluster.advance(LifecycleCluster.SECOND);
         require(!cluster.get(id).journal().contains("stray row"), "a rebuild kept diverged data");
         cluster.write("after", 1, 2, 3);
         require(!isQuarantined(id), "a rebuilt replica is still quarantined");
@@ -152,14 +152,14 @@ public final class DatabaseScenario {
     }
 
     private boolean isQuarantined(int id) {
-        return cluster.finish(cluster.get(id).node().read(ReadPolicy.LOCAL, () -> false))
+        return cluster.awaitDone(cluster.get(id).node().read(ReadPolicy.LOCAL, () -> false))
                 .exceptionally(failure -> Ledger.raftException(failure).orElseThrow() instanceof StateDivergedException)
                 .join();
     }
 
-    private static void require(boolean holds, String otherwise) {
+    private static void require(boolean holds, String message) {
         if (!holds) {
-            throw new Violation("P4", otherwise);
+            throw new Violation("P4", message);
         }
     }
 
@@ -174,7 +174,7 @@ public final class DatabaseScenario {
     private void start(Replica replica, NodeParts.Options options) {
         UnaryOperator<StateMachine> durable = journal -> {
             SimulatedDatabase.Connection connection = replica.database.connect(journal, step -> beforeCommit.run());
-            return new HostedMachine(journal, () -> {}, Optional.of(connection), Optional.empty(), coverage).batched();
+            return new MachineAdapter(journal, () -> {}, Optional.of(connection), Optional.empty(), coverage).batched();
         };
         cluster.start(replica.store, SupportedLevels.DEFAULT, durable, options);
     }

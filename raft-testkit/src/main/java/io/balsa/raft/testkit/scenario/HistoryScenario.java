@@ -25,11 +25,11 @@ public final class HistoryScenario {
     }
 
     public void run(Coverage coverage) {
-        List<LifecycleCluster.Store> foreign = draws.chance(0.25) ? forcedApart() : bootstrappedTwice();
+        List<LifecycleCluster.Store> foreign = draws.chance(0.25) ? splitByForcedMembership() : bootstrappedTwice();
         cluster.start(foreign.get(0), SupportedLevels.DEFAULT);
         for (int round = 0; round < 2; round++) {
             cluster.write("own " + round, 1, 2);
-            cluster.pass(draws.between(0, LifecycleCluster.SECOND));
+            cluster.advance(draws.between(0, LifecycleCluster.SECOND));
             requireSeparate();
             cluster.restart(1 + draws.nextInt(3));
         }
@@ -57,16 +57,16 @@ public final class HistoryScenario {
         foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
         cluster.write(
                 "foreign", foreign.stream().mapToInt(LifecycleCluster.Store::id).toArray());
-        cluster.pass(draws.nextInt(2) * LifecycleCluster.SECOND);
+        cluster.advance(draws.nextInt(2) * LifecycleCluster.SECOND);
         cluster.killAll();
-        bootstrapWithRivals();
+        bootstrapWithCompetingLeaders();
         cluster.write("own", 1, 2, 3);
         return foreign;
     }
 
     /** Node 3 is forced to go on alone although the others survive. */
-    private List<LifecycleCluster.Store> forcedApart() {
-        bootstrapWithRivals();
+    private List<LifecycleCluster.Store> splitByForcedMembership() {
+        bootstrapWithCompetingLeaders();
         cluster.write("shared", 1, 2, 3);
         LifecycleCluster.Store store = cluster.get(3).store();
         cluster.kill(3);
@@ -78,9 +78,9 @@ public final class HistoryScenario {
     }
 
     /** First leaders lose their followers before their choice of an id can commit. */
-    private void bootstrapWithRivals() {
+    private void bootstrapWithCompetingLeaders() {
         cluster.bootstrap(SupportedLevels.DEFAULT);
-        for (int left = draws.nextInt(3); left > 0; left--) {
+        for (int rounds = draws.nextInt(3); rounds > 0; rounds--) {
             LifecycleCluster.Instance leader = cluster.awaitLeader(1, 2, 3);
             List<LifecycleCluster.Store> others = cluster.all().stream()
                     .map(LifecycleCluster.Instance::store)
@@ -88,7 +88,7 @@ public final class HistoryScenario {
                     .toList();
             others.forEach(store -> cluster.kill(store.id()));
             var unused = leader.node().propose(new byte[] {'?'});
-            cluster.pass(50 * LifecycleCluster.MILLISECOND);
+            cluster.advance(50 * LifecycleCluster.MILLISECOND);
             cluster.killAll();
             others.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
             cluster.awaitLeader(others.get(0).id(), others.get(1).id());
@@ -99,7 +99,8 @@ public final class HistoryScenario {
     private void requireSeparate() {
         for (LifecycleCluster.Instance instance : cluster.all()) {
             String otherPrefix = instance.store().id() == 3 ? "own" : "foreign";
-            if (instance.end().isDone() || instance.journal().stream().anyMatch(line -> line.startsWith(otherPrefix))) {
+            if (instance.terminated().isDone()
+                    || instance.journal().stream().anyMatch(line -> line.startsWith(otherPrefix))) {
                 throw new Violation(
                         "H1",
                         "another history reached node " + instance.store().id() + ": " + instance.journal() + ", "

@@ -57,7 +57,7 @@ public final class LifecycleCluster {
     static final String COUNT = "count";
 
     private static final int NODES = 4;
-    private static final long PATIENCE_NANOS = 120 * SECOND;
+    private static final long MAX_WAIT_NANOS = 120 * SECOND;
 
     /** A data directory, and the initial members that its node is started with. */
     record Store(int id, SimulatedDisk disk, Membership initial) {}
@@ -69,7 +69,7 @@ public final class LifecycleCluster {
             NodeRuntime node,
             WorldScheduler agents,
             List<String> journal,
-            CompletableFuture<Void> end) {}
+            CompletableFuture<Void> terminated) {}
 
     private final Draws draws;
     private final World world;
@@ -175,7 +175,7 @@ public final class LifecycleCluster {
     /** Kills every node and waits until no frame is in flight. */
     void killAll() {
         List.copyOf(running.keySet()).forEach(this::kill);
-        pass(PATIENCE_NANOS);
+        advance(MAX_WAIT_NANOS);
     }
 
     Instance get(int id) {
@@ -190,7 +190,7 @@ public final class LifecycleCluster {
         Supplier<Optional<Instance>> leader = () -> Arrays.stream(among)
                 .mapToObj(this::get)
                 .filter(instance ->
-                        !instance.end.isDone() && instance.node.status().isLeader())
+                        !instance.terminated.isDone() && instance.node.status().isLeader())
                 .findFirst();
         await("a leader among " + Arrays.toString(among), () -> leader.get().isPresent());
         return leader.get().orElseThrow();
@@ -198,18 +198,18 @@ public final class LifecycleCluster {
 
     /** Repeats a request to the leader among these nodes until it succeeds. */
     <T> T retryUntilDone(Function<RaftNode, CompletableFuture<T>> request, int... among) {
-        for (long end = world.nowNanos() + PATIENCE_NANOS; ; pass(200 * MILLISECOND)) {
-            CompletableFuture<T> result = finish(request.apply(awaitLeader(among).node));
+        for (long deadline = world.nowNanos() + MAX_WAIT_NANOS; ; advance(200 * MILLISECOND)) {
+            CompletableFuture<T> result = awaitDone(request.apply(awaitLeader(among).node));
             if (!result.isCompletedExceptionally()) {
                 return result.join();
             }
-            if (world.nowNanos() > end) {
+            if (world.nowNanos() > deadline) {
                 throw new Violation("H2", "a request keeps failing: " + result);
             }
         }
     }
 
-    <T> CompletableFuture<T> finish(CompletableFuture<T> future) {
+    <T> CompletableFuture<T> awaitDone(CompletableFuture<T> future) {
         await("the end of a request", future::isDone);
         return future;
     }
@@ -220,25 +220,25 @@ public final class LifecycleCluster {
         await(
                 command + " on " + Arrays.toString(among),
                 () -> Arrays.stream(among).allMatch(id -> get(id).journal.contains(command)));
-        pass(5 * MILLISECOND);
+        advance(5 * MILLISECOND);
     }
 
     void await(String what, BooleanSupplier condition) {
-        for (long end = world.nowNanos() + PATIENCE_NANOS; !condition.getAsBoolean(); pass(10 * MILLISECOND)) {
-            if (world.nowNanos() > end) {
+        for (long deadline = world.nowNanos() + MAX_WAIT_NANOS; !condition.getAsBoolean(); advance(10 * MILLISECOND)) {
+            if (world.nowNanos() > deadline) {
                 throw new Violation(
                         "H2",
                         "timed out waiting for " + what + ": "
                                 + all().stream()
-                                        .map(each -> each.node.health() + " " + each.end)
+                                        .map(each -> each.node.health() + " " + each.terminated)
                                         .toList());
             }
         }
     }
 
-    void pass(long nanos) {
-        long end = world.in(nanos, () -> {}).timeNanos();
-        while (world.isDueBy(end)) {
+    void advance(long nanos) {
+        long deadline = world.in(nanos, () -> {}).timeNanos();
+        while (world.isDueBy(deadline)) {
             world.step();
         }
     }

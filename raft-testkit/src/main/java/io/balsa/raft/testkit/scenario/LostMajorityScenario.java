@@ -34,7 +34,7 @@ public final class LostMajorityScenario {
         cluster.killAll();
         cluster.start(survivor, SupportedLevels.DEFAULT);
         for (int id = 2; id <= 3; id++) {
-            cluster.pass(draws.nextInt(2) * draws.between(0, 3 * LifecycleCluster.SECOND));
+            cluster.advance(draws.nextInt(2) * draws.between(0, 3 * LifecycleCluster.SECOND));
             cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
         }
         requireNoNewHistory();
@@ -50,7 +50,7 @@ public final class LostMajorityScenario {
     /** Node 1 may win if the voters' stores were never recorded; it then passes its data on. */
     private void requireNoNewHistory() {
         for (int step = 0; step < STEPS; step++) {
-            cluster.pass(STEP_NANOS);
+            cluster.advance(STEP_NANOS);
             for (int id = 2; id <= 3; id++) {
                 LifecycleCluster.Instance wiped = cluster.get(id);
                 if (wiped.node().status().isLeader()

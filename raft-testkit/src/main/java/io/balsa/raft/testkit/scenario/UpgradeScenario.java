@@ -27,44 +27,44 @@ public final class UpgradeScenario {
 
     private final LifecycleCluster cluster;
     private final Draws draws;
-    private final SupportedLevels old;
+    private final SupportedLevels oldLevels;
     private final Set<Integer> everUpgraded = new TreeSet<>();
-    private List<String> longest = List.of();
+    private List<String> longestJournal = List.of();
 
     public UpgradeScenario(LifecycleCluster cluster, Draws draws) {
         this.cluster = cluster;
         this.draws = draws;
-        old = new SupportedLevels(1 + draws.nextInt(Levels.LATEST_LIBRARY), 1, 1);
+        oldLevels = new SupportedLevels(1 + draws.nextInt(Levels.LATEST_LIBRARY), 1, 1);
     }
 
     public void run(Coverage coverage) {
         for (int id = 1; id <= 4; id++) {
-            cluster.start(cluster.newStore(id, 1, 2, 3), old);
+            cluster.start(cluster.newStore(id, 1, 2, 3), oldLevels);
         }
         cluster.write("before", 1, 2, 3);
         for (int step = 0; step < 12; step++) {
-            request(step);
-            cluster.pass(draws.logUniform(LifecycleCluster.MILLISECOND, LifecycleCluster.SECOND));
+            sendRequests(step);
+            cluster.advance(draws.logUniform(LifecycleCluster.MILLISECOND, LifecycleCluster.SECOND));
             check();
-            replace(1 + draws.nextInt(4), draws.chance(0.85) ? UPGRADED : old);
-            cluster.pass(draws.between(0, LifecycleCluster.SECOND / 2));
+            restartWith(1 + draws.nextInt(4), draws.chance(0.85) ? UPGRADED : oldLevels);
+            cluster.advance(draws.between(0, LifecycleCluster.SECOND / 2));
         }
         for (int id = 1; id <= 4; id++) {
-            replace(id, UPGRADED);
+            restartWith(id, UPGRADED);
         }
         cluster.retryUntilDone(node -> node.features().activate(TARGET), 1, 2, 3);
         cluster.retryUntilDone(UpgradeScenario::addLearner, 1, 2, 3);
-        cluster.pass(draws.between(0, 200 * LifecycleCluster.MILLISECOND));
+        cluster.advance(draws.between(0, 200 * LifecycleCluster.MILLISECOND));
         cluster.restart(4);
         cluster.write("after", 1, 2, 3, 4);
         check();
-        if (Collections.frequency(longest, CHANGE) != 1) {
-            throw new Violation("F2", "the level must change exactly once: " + longest);
+        if (Collections.frequency(longestJournal, CHANGE) != 1) {
+            throw new Violation("F2", "the level must change exactly once: " + longestJournal);
         }
         coverage.count(Counter.LEVELS_ACTIVATED);
     }
 
-    private void request(int step) {
+    private void sendRequests(int step) {
         for (LifecycleCluster.Instance instance : cluster.all()) {
             var unusedActivation = instance.node().features().activate(TARGET);
             var unusedCommand = instance.node().propose(("step " + step).getBytes(StandardCharsets.UTF_8));
@@ -82,7 +82,7 @@ public final class UpgradeScenario {
                         .thenAccept(added -> {});
     }
 
-    private void replace(int id, SupportedLevels levels) {
+    private void restartWith(int id, SupportedLevels levels) {
         if (levels.includes(TARGET)) {
             everUpgraded.add(id);
         }
@@ -92,21 +92,22 @@ public final class UpgradeScenario {
     private void check() {
         for (LifecycleCluster.Instance instance : cluster.all()) {
             List<String> journal = List.copyOf(instance.journal());
-            int shared = Math.min(journal.size(), longest.size());
+            int shared = Math.min(journal.size(), longestJournal.size());
             boolean supports = instance.levels().includes(TARGET);
             if (journal.contains(CHANGE) && !everUpgraded.containsAll(List.of(1, 2, 3))) {
                 throw new Violation("F1", "activated although only nodes " + everUpgraded + " were ever upgraded");
             }
-            if (!journal.subList(0, shared).equals(longest.subList(0, shared))
+            if (!journal.subList(0, shared).equals(longestJournal.subList(0, shared))
                     || (!supports && journal.contains(CHANGE))) {
                 throw new Violation(
-                        "F2", "a node with " + instance.levels() + " applied " + journal + ", and another " + longest);
+                        "F2",
+                        "a node with " + instance.levels() + " applied " + journal + ", and another " + longestJournal);
             }
-            if (supports && instance.end().isDone()) {
+            if (supports && instance.terminated().isDone()) {
                 throw new Violation(
                         "F2", "an upgraded node stopped: " + instance.node().health());
             }
-            longest = journal.size() > longest.size() ? journal : longest;
+            longestJournal = journal.size() > longestJournal.size() ? journal : longestJournal;
         }
     }
 }

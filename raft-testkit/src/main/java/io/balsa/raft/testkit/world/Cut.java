@@ -10,7 +10,7 @@ public final class Cut {
     private final Fault shape;
     private final BooleanSupplier victimLeads;
     private final BitSet links = new BitSet();
-    private boolean stoppedAny;
+    private boolean hasDropped;
 
     public Cut(Fault shape, BooleanSupplier victimLeads) {
         this.shape = shape;
@@ -36,9 +36,9 @@ public final class Cut {
     }
 
     /** Records a dropped message, and returns whether it is the first. */
-    boolean stops() {
-        boolean first = !stoppedAny;
-        stoppedAny = true;
+    boolean recordDrop() {
+        boolean first = !hasDropped;
+        hasDropped = true;
         return first;
     }
 }

@@ -12,23 +12,23 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     private final Draws draws;
     private boolean syncFails;
-    private int operationsToError; // 0 if no error is armed
-    private int operationsToCut; // 0 if no power cut is armed
+    private int operationsUntilError; // 0 if no error is armed
+    private int operationsUntilPowerCut; // 0 if no power cut is armed
     private boolean cutsInHardState;
     private boolean cutsInLog;
     private boolean cutsAfterHardState;
     private boolean wroteHardState;
     private boolean betweenWrites;
     private boolean lostPower;
-    private boolean hit;
+    private boolean injectedError;
     private boolean suspended;
-    private int publicationsToCut; // 0 if no power cut is armed
+    private int publicationsUntilPowerCut; // 0 if no power cut is armed
     private boolean renamedSnapshot;
-    private SimulatedDatabase.@Nullable Step cutStep;
+    private SimulatedDatabase.@Nullable Step powerCutStep;
     private boolean syncHasFailed;
-    private boolean receptionFails;
+    private boolean receiptFails;
     private boolean renamedReceived;
-    private boolean receptionHasFailed;
+    private boolean receiptHasFailed;
 
     public ServerDisk(Draws draws) {
         this.draws = draws;
@@ -40,22 +40,22 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Whether the directory sync that publishes the next received snapshot fails. {@link #endFaults} does not reset it. */
-    public void failReception(boolean fails) {
-        receptionFails = fails;
+    public void failSnapshotReceipt(boolean fails) {
+        receiptFails = fails;
     }
 
-    public boolean hasFailedReception() {
-        return receptionHasFailed;
+    public boolean hasFailedSnapshotReceipt() {
+        return receiptHasFailed;
     }
 
     /** Arms an I/O error after this many operations. */
     public void failAfter(int operations) {
-        operationsToError = operations;
+        operationsUntilError = operations;
     }
 
     /** Arms a power cut after this many operations. */
     public void cutPowerAfter(int operations) {
-        operationsToCut = operations;
+        operationsUntilPowerCut = operations;
     }
 
     /** Whether the power was cut, so that the machine is about to crash. */
@@ -80,41 +80,41 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     /** Arms a power cut in the directory sync that publishes the nth snapshot from now. */
     public void cutPowerInPublication(int nth) {
-        publicationsToCut = nth;
+        publicationsUntilPowerCut = nth;
     }
 
     /** Arms a power cut for when the database reaches this step. */
     public void cutPowerAt(SimulatedDatabase.Step step) {
-        cutStep = step;
+        powerCutStep = step;
     }
 
     /** The database is at this step. Returns whether the next operation therefore cuts the power. */
-    public boolean reaches(SimulatedDatabase.Step step) {
-        if (step != cutStep) {
+    public boolean onDatabaseStep(SimulatedDatabase.Step step) {
+        if (step != powerCutStep) {
             return false;
         }
-        cutStep = null;
-        operationsToCut = 1;
+        powerCutStep = null;
+        operationsUntilPowerCut = 1;
         return true;
     }
 
     /** Disarms pending faults. Those that have fired keep their effect. */
     public void endFaults() {
-        publicationsToCut = 0;
-        cutStep = null;
+        publicationsUntilPowerCut = 0;
+        powerCutStep = null;
         syncFails = false;
-        operationsToError = 0;
-        operationsToCut = 0;
+        operationsUntilError = 0;
+        operationsUntilPowerCut = 0;
         cutsInHardState = false;
         cutsInLog = false;
         cutsAfterHardState = false;
     }
 
     /** Resets the state that belongs to one process. */
-    public void restarted() {
-        hit = false;
+    public void onProcessEnded() {
+        injectedError = false;
         syncHasFailed = false;
-        receptionHasFailed = false;
+        receiptHasFailed = false;
         lostPower = false;
         betweenWrites = false;
         wroteHardState = false;
@@ -126,12 +126,12 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     /** Whether a fault has fired in this incarnation, so that the node may stop. */
-    public boolean hasHit() {
-        return hit;
+    public boolean hasInjectedError() {
+        return injectedError;
     }
 
     /** Whether the power was cut after the term and vote were written and before the entries of the same batch. */
-    public boolean wentBetweenWrites() {
+    public boolean lostPowerBetweenWrites() {
         return betweenWrites;
     }
 
@@ -142,12 +142,12 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     /** Runs an access that is not the node's, so that it uses up no armed fault. */
     public <T> T withoutFaults(Supplier<T> access) {
-        boolean before = suspended;
+        boolean wasSuspended = suspended;
         suspended = true;
         try {
             return access.get();
         } finally {
-            suspended = before;
+            suspended = wasSuspended;
         }
     }
 
@@ -156,49 +156,50 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         if (suspended) {
             return;
         }
-        if ((operationsToCut > 0 && --operationsToCut == 0)
+        if ((operationsUntilPowerCut > 0 && --operationsUntilPowerCut == 0)
                 || cutsAtWrite(operation, file)
                 || cutsPublication(operation, file)) {
             lostPower = true;
-            betweenWrites = wroteHardState && isLogCorruption(file);
+            betweenWrites = wroteHardState && isLogFile(file);
             throw new SimulatedDisk.PowerCut(draws.nextDouble());
         }
         boolean sync = operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY;
-        if (failsReception(operation, file) || (sync && syncFails)) {
+        if (failsSnapshotReceipt(operation, file) || (sync && syncFails)) {
             syncFails = false;
             syncHasFailed = true;
             fail("Input/output error while syncing " + file);
         }
-        if (operationsToError > 0 && --operationsToError == 0) {
+        if (operationsUntilError > 0 && --operationsUntilError == 0) {
             fail("Input/output error, " + operation + " " + file);
         }
     }
 
-    private boolean failsReception(Operation operation, String file) {
-        boolean fails = receptionFails && renamedReceived && operation == Operation.SYNC_DIRECTORY;
+    private boolean failsSnapshotReceipt(Operation operation, String file) {
+        boolean fails = receiptFails && renamedReceived && operation == Operation.SYNC_DIRECTORY;
         renamedReceived = operation == Operation.RENAME && file.endsWith(".snap.part");
-        receptionFails &= !fails;
-        receptionHasFailed |= fails;
+        receiptFails &= !fails;
+        receiptHasFailed |= fails;
         return fails;
     }
 
     private boolean cutsPublication(Operation operation, String file) {
         boolean publishes = renamedSnapshot && operation == Operation.SYNC_DIRECTORY;
         renamedSnapshot = operation == Operation.RENAME && file.startsWith("snapshot");
-        return publishes && publicationsToCut > 0 && --publicationsToCut == 0;
+        return publishes && publicationsUntilPowerCut > 0 && --publicationsUntilPowerCut == 0;
     }
 
     private boolean cutsAtWrite(Operation operation, String file) {
-        boolean in = operation == Operation.WRITE && (isLogCorruption(file) ? cutsInLog : cutsInHardState);
-        cutsInHardState &= !in;
-        cutsInLog &= !in;
-        boolean after = cutsAfterHardState && wroteHardState && isLogCorruption(file) && operation == Operation.WRITE;
-        wroteHardState = (operation == Operation.WRITE && !after) ? !isLogCorruption(file) : wroteHardState;
-        cutsAfterHardState &= !after;
-        return in || after;
+        boolean cutsNow = operation == Operation.WRITE && (isLogFile(file) ? cutsInLog : cutsInHardState);
+        cutsInHardState &= !cutsNow;
+        cutsInLog &= !cutsNow;
+        boolean cutsBetweenWrites =
+                cutsAfterHardState && wroteHardState && isLogFile(file) && operation == Operation.WRITE;
+        wroteHardState = (operation == Operation.WRITE && !cutsBetweenWrites) ? !isLogFile(file) : wroteHardState;
+        cutsAfterHardState &= !cutsBetweenWrites;
+        return cutsNow || cutsBetweenWrites;
     }
 
-    private static boolean isLogCorruption(String file) {
+    private static boolean isLogFile(String file) {
         return file.startsWith("log-");
     }
 
@@ -209,7 +210,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     private void fail(String message) throws IOException {
-        hit = true;
+        injectedError = true;
         throw new IOException(message);
     }
 }

@@ -34,7 +34,7 @@ public final class SimulatedCheckpoints {
     private static final String DIRECTORY = "checkpoint";
     private static final String STAGED = "staged";
     private static final int FILE_BYTES = 1500;
-    private static final int IDENTITY_FORMAT_AT = 8;
+    private static final int IDENTITY_FORMAT_OFFSET = 8;
 
     private final String path;
     private final Disk directory;
@@ -64,7 +64,7 @@ public final class SimulatedCheckpoints {
                 return false;
             }
             try (DiskFile identity = store.open("identity")) {
-                return identity.readAll(ByteBuffer.allocate(Integer.BYTES), IDENTITY_FORMAT_AT)
+                return identity.readAll(ByteBuffer.allocate(Integer.BYTES), IDENTITY_FORMAT_OFFSET)
                                 .getInt()
                         == 1;
             }
@@ -78,13 +78,14 @@ public final class SimulatedCheckpoints {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             state.writeTo(out);
             byte[] bytes = out.toByteArray();
-            int head = bytes.length % FILE_BYTES;
+            int headBytes = bytes.length % FILE_BYTES;
             List<SnapshotFile> files = new ArrayList<>();
-            files.add(SnapshotFile.copied("head", () -> new ByteArrayInputStream(bytes, 0, head)));
+            files.add(SnapshotFile.copied("head", () -> new ByteArrayInputStream(bytes, 0, headBytes)));
             files.add(SnapshotFile.copied("empty", InputStream::nullInputStream));
-            for (int at = head; at < bytes.length; at += FILE_BYTES) {
+            for (int offset = headBytes; offset < bytes.length; offset += FILE_BYTES) {
                 files.add(immutable(
-                        (bytes.length - at) / FILE_BYTES + ".sst", Arrays.copyOfRange(bytes, at, at + FILE_BYTES)));
+                        (bytes.length - offset) / FILE_BYTES + ".sst",
+                        Arrays.copyOfRange(bytes, offset, offset + FILE_BYTES)));
             }
             coverage.count(Counter.FILE_SETS_CAPTURED);
             return files;

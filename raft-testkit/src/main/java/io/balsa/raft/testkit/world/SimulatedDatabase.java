@@ -29,7 +29,7 @@ public final class SimulatedDatabase {
     /** Where the power can fail. All but the first are the steps of a restore or a clear, in order. */
     public enum Step {
         COMMIT(Counter.CRASHES_IN_TRANSACTION),
-        RESTORE_BEGUN(Counter.CRASHES_BEFORE_RESTORE),
+        RESTORE_STARTED(Counter.CRASHES_BEFORE_RESTORE),
         RECORDS_DROPPED(Counter.CRASHES_WITHOUT_RECORDS),
         DATA_REPLACED(Counter.CRASHES_WITH_RESTORED_DATA),
         RECORDS_REPLACED(Counter.CRASHES_AFTER_RESTORE);
@@ -198,7 +198,7 @@ public final class SimulatedDatabase {
         void replace(Replacement replacement) throws IOException {
             requireIdle("restores");
             state = State.RESTORING;
-            onStep.accept(Step.RESTORE_BEGUN);
+            onStep.accept(Step.RESTORE_STARTED);
             if (draws.chance(0.3)) {
                 replacement.run();
                 return;

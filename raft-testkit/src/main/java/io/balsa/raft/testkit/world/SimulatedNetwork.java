@@ -45,19 +45,19 @@ public final class SimulatedNetwork {
         default void onLost(Message message) {}
 
         /** A duplicate of the message is about to be delivered. */
-        default void onRepeated(Message message) {}
+        default void onDuplicated(Message message) {}
 
         /** A cut dropped the message. */
-        default void onStopped(Message message) {}
+        default void onBlocked(Message message) {}
 
         /** This cut has dropped its first message. */
-        default void onFirstStopped(Cut cut) {}
+        default void onFirstBlocked(Cut cut) {}
     }
 
     private static final String SCHEME = "simulated:";
     private static final Pattern ADDRESS = Pattern.compile(SCHEME + "\\d{1,9}(/.*)?");
     private static final int MAX_SERVERS = 256;
-    private static final int KIND_AT = 1; // offset in every encoded message
+    private static final int KIND_OFFSET = 1; // offset in every encoded message
     private static final int KINDS = 32;
     private static final int OTHER_GROUP = 0; // pseudo kind: a frame of a group other than 0
     private static final int END_OF_PROCESS = 15; // pseudo kind: the operating system's notice that a process has ended
@@ -70,9 +70,9 @@ public final class SimulatedNetwork {
     private final long[] @Nullable [] sent; // by link and kind
     private final long[] lastArrival; // by link
     private final long[] lastSequence; // by link
-    private final long[] lastBeforeHealing; // by link: the last sequence number before the faults ended
+    private final long[] lastSentUnderFaults; // by link: the last sequence number before the faults ended
     private final long[] cloggedUntil; // by link
-    private final @Nullable String[] onlyAddresses; // by server; null while it listens on all its addresses
+    private final @Nullable String[] listenAddresses; // by server; null while it listens on all its addresses
     private final @Nullable ByteBuffer[] lastFrames; // by link
     private final List<Cut> cuts = new ArrayList<>();
     private final boolean inOrder;
@@ -86,11 +86,11 @@ public final class SimulatedNetwork {
         int links = (servers + 1) * MAX_SERVERS;
         transports = new SimulatedTransport[servers + 1];
         sent = new long[links][];
-        onlyAddresses = new String[servers + 1];
+        listenAddresses = new String[servers + 1];
         lastArrival = new long[links];
         lastFrames = new ByteBuffer[links];
         lastSequence = new long[links];
-        lastBeforeHealing = new long[links];
+        lastSentUnderFaults = new long[links];
         cloggedUntil = new long[links];
         inOrder = networkProfile.inOrder();
     }
@@ -101,8 +101,8 @@ public final class SimulatedNetwork {
     }
 
     /** One of a server's addresses. It listens on all of them until it is {@linkplain #move moved}. */
-    public static String address(int server, int place) {
-        return SCHEME + server + "/" + place;
+    public static String address(int server, int variant) {
+        return SCHEME + server + "/" + variant;
     }
 
     private static int serverAt(String address) {
@@ -112,15 +112,15 @@ public final class SimulatedNetwork {
 
     /** From now on, across restarts, the server listens at this address only. */
     void move(int server, String address) {
-        onlyAddresses[server] = address;
+        listenAddresses[server] = address;
     }
 
     private boolean listensAt(NodeId server, String address) {
         if (server.value() >= transports.length || serverAt(address) != server.value()) {
             return false;
         }
-        String only = onlyAddresses[(int) server.value()];
-        return only == null || only.equals(address);
+        String listenAddress = listenAddresses[(int) server.value()];
+        return listenAddress == null || listenAddress.equals(address);
     }
 
     /**
@@ -162,7 +162,7 @@ public final class SimulatedNetwork {
      */
     public void endFaults() {
         if (!faultFree) {
-            System.arraycopy(lastSequence, 0, lastBeforeHealing, 0, lastSequence.length);
+            System.arraycopy(lastSequence, 0, lastSentUnderFaults, 0, lastSequence.length);
         }
         faultFree = true;
         cuts.clear();
@@ -212,15 +212,15 @@ public final class SimulatedNetwork {
      * Simulates a machine whose server process has ended: it closes its connections and refuses new ones. Peers that
      * can reach it notice, unless the server restarts first.
      */
-    public void refuseFor(int server) {
+    public void closeConnectionsOf(int server) {
         for (int other = 1; other < transports.length; other++) {
             int link = link(server, other);
-            int back = link(other, server);
+            int reverseLink = link(other, server);
             int notified = other;
             Fate fate = fate(link, END_OF_PROCESS);
             if (!fate.lost()) {
                 world.in(fate.delayNanos(), () -> {
-                    if (transports[server] == null && isOpen(link) && isOpen(back)) {
+                    if (transports[server] == null && isOpen(link) && isOpen(reverseLink)) {
                         reportGone(notified, new NodeId(server));
                     }
                 });
@@ -271,7 +271,7 @@ public final class SimulatedNetwork {
         }
         int link = link(from, to);
         lastFrames[link] = payload.duplicate();
-        Fate fate = fate(link, payload.get(MessageCodec.stampBytes(payload) + KIND_AT));
+        Fate fate = fate(link, payload.get(MessageCodec.stampBytes(payload) + KIND_OFFSET));
         if (fate.lost()) {
             watcher.onLost(message);
             return;
@@ -283,19 +283,19 @@ public final class SimulatedNetwork {
             copy.flip();
             world.in(fate.duplicateDelayNanos(), () -> {
                 if (transports[to] != null && isOpen(link)) {
-                    watcher.onRepeated(message);
+                    watcher.onDuplicated(message);
                 }
                 deliver(link, advertised, copy, message, number);
             });
         }
     }
 
-    private long delay(int link, long drawn) {
+    private long delay(int link, long drawnNanos) {
         long now = world.nowNanos();
-        long arrival = Math.max(now + drawn, cloggedUntil[link]);
+        long arrival = Math.max(now + drawnNanos, cloggedUntil[link]);
         if (inOrder || faultFree) {
             arrival = Math.max(arrival, lastArrival[link]);
-            lastArrival[link] = drawn > NetworkProfile.LATE_NANOS ? lastArrival[link] : arrival;
+            lastArrival[link] = drawnNanos > NetworkProfile.LATE_NANOS ? lastArrival[link] : arrival;
         }
         return arrival - now;
     }
@@ -310,23 +310,24 @@ public final class SimulatedNetwork {
     }
 
     private void deliver(int link, @Nullable String advertised, ByteBuffer payload, Message message, long number) {
-        if (message instanceof TimeoutNow && number <= lastBeforeHealing[link]) {
+        if (message instanceof TimeoutNow && number <= lastSentUnderFaults[link]) {
             watcher.onLost(message);
             return;
         }
         for (int i = 0; i < cuts.size(); i++) {
             Cut cut = cuts.get(i);
             if (cut.has(link)) {
-                watcher.onStopped(message);
-                if (cut.stops()) {
-                    watcher.onFirstStopped(cut);
+                watcher.onBlocked(message);
+                if (cut.recordDrop()) {
+                    watcher.onFirstBlocked(cut);
                 }
                 return;
             }
         }
         SimulatedTransport transport = transports[link % MAX_SERVERS];
         if (transport != null) {
-            if (number <= lastBeforeHealing[link] && !(message instanceof PreVote || message instanceof RequestVote)) {
+            if (number <= lastSentUnderFaults[link]
+                    && !(message instanceof PreVote || message instanceof RequestVote)) {
                 highestDelayedTerm = Math.max(highestDelayedTerm, message.term());
             }
             watcher.onDelivered(message, link, number);

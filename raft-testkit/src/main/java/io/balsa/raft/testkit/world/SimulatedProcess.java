@@ -34,7 +34,7 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
 
     /** Stops the agents of the current incarnation without running their shutdown code. */
     protected final void killAgents() {
-        diskFaults.restarted();
+        diskFaults.onProcessEnded();
         if (agents != null) {
             agents.kill();
             agents = null;

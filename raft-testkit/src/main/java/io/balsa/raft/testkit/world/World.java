@@ -61,8 +61,8 @@ public final class World {
     private final Draws ties;
     private final Optional<Trace> trace;
     private long nowNanos;
-    private long numbered;
-    private long happened;
+    private long scheduledCount;
+    private long eventCount;
     private long hash = 0xCBF29CE484222325L;
 
     /**
@@ -81,13 +81,13 @@ public final class World {
     }
 
     /** The number of events executed so far. */
-    public long happened() {
-        return happened;
+    public long eventCount() {
+        return eventCount;
     }
 
     /** Schedules an action after a delay. */
     public Event in(long delayNanos, Runnable action) {
-        Event event = new Event(nowNanos + Math.max(0, delayNanos), ties.nextLong(), ++numbered, action);
+        Event event = new Event(nowNanos + Math.max(0, delayNanos), ties.nextLong(), ++scheduledCount, action);
         (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }
@@ -117,15 +117,15 @@ public final class World {
             return false;
         }
         nowNanos = event.timeNanos;
-        happened++;
-        note(nowNanos);
+        eventCount++;
+        addToHash(nowNanos);
         event.action.run();
         return true;
     }
 
     /** Mixes a value into the hash of the run. */
-    public void note(long fact) {
-        hash = (hash ^ fact) * 0x100000001B3L;
+    public void addToHash(long value) {
+        hash = (hash ^ value) * 0x100000001B3L;
         hash ^= hash >>> 29;
     }
 

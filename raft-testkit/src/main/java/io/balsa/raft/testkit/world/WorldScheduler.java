@@ -36,7 +36,7 @@ public final class WorldScheduler implements AgentScheduler {
 
     private final World world;
     private final Timing timing;
-    private final List<Running> agents = new ArrayList<>();
+    private final List<AgentRunner> agents = new ArrayList<>();
     private boolean dead;
 
     public WorldScheduler(World world, Timing timing) {
@@ -47,33 +47,33 @@ public final class WorldScheduler implements AgentScheduler {
     /** Stops all agents, because the process has ended. */
     public void kill() {
         dead = true;
-        agents.forEach(Running::cancelPending);
+        agents.forEach(AgentRunner::cancelPending);
     }
 
     /** Ends a pause and starts the overdue cycles. */
     public void resume() {
-        agents.forEach(Running::resume);
+        agents.forEach(AgentRunner::resume);
     }
 
     @Override
     public Handle start(Agent agent, FailureHandler onFailure) {
-        Running running = new Running(agent, onFailure);
-        agents.add(running);
-        return running;
+        AgentRunner runner = new AgentRunner(agent, onFailure);
+        agents.add(runner);
+        return runner;
     }
 
-    private final class Running implements Handle {
+    private final class AgentRunner implements Handle {
 
         private final Agent agent;
         private final FailureHandler onFailure;
         private World.@Nullable Event cycle; // scheduled when there is work
-        private World.@Nullable Event reportUnreachable; // scheduled for a deadline, which may since have moved
+        private World.@Nullable Event alarm; // scheduled for a deadline, which may since have moved
         private boolean late; // the cycle is waiting for a process pause to end
         private boolean stopped;
         private boolean inCycle;
         private int idleCycles; // in a row, each with its deadline still due afterwards
 
-        Running(Agent agent, FailureHandler onFailure) {
+        AgentRunner(Agent agent, FailureHandler onFailure) {
             this.agent = agent;
             this.onFailure = onFailure;
         }
@@ -97,14 +97,14 @@ public final class WorldScheduler implements AgentScheduler {
                 cycle.cancel();
                 cycle = null;
             }
-            if (reportUnreachable != null) {
-                reportUnreachable.cancel();
-                reportUnreachable = null;
+            if (alarm != null) {
+                alarm.cancel();
+                alarm = null;
             }
         }
 
         private void onAlarm() {
-            reportUnreachable = null;
+            alarm = null;
             if (inCycle) {
                 return; // blocked on the disk while other events run; rescheduled when the cycle ends
             }
@@ -122,13 +122,13 @@ public final class WorldScheduler implements AgentScheduler {
                 return;
             }
             long delay = Math.max(1, timing.worldNanos(nanos));
-            if (reportUnreachable != null) {
-                if (reportUnreachable.timeNanos() <= world.nowNanos() + delay) {
+            if (alarm != null) {
+                if (alarm.timeNanos() <= world.nowNanos() + delay) {
                     return;
                 }
-                reportUnreachable.cancel();
+                alarm.cancel();
             }
-            reportUnreachable = world.in(delay, this::onAlarm);
+            alarm = world.in(delay, this::onAlarm);
         }
 
         private void run() {

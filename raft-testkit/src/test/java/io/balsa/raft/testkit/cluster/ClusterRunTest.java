@@ -37,13 +37,13 @@ class ClusterRunTest {
 
     @Test
     @DisplayName("gives the same run however often its servers are compared")
-    void isTheSameInSteps() {
+    void isTheSameWithAllChecks() {
         for (long seed = 1; seed <= 5; seed++) {
             RunResult fast = new ClusterRun(seed).run();
-            RunResult inSteps = new ClusterRun(seed).inSteps().run();
+            RunResult checked = new ClusterRun(seed).checkingEveryEvent().run();
 
-            assertThat(inSteps.violation()).as("seed %d", seed).isEmpty();
-            assertThat(inSteps.hash()).as("seed %d", seed).isEqualTo(fast.hash());
+            assertThat(checked.violation()).as("seed %d", seed).isEmpty();
+            assertThat(checked.hash()).as("seed %d", seed).isEqualTo(fast.hash());
         }
     }
 

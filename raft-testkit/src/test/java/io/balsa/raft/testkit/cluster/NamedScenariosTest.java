@@ -49,8 +49,8 @@ class NamedScenariosTest {
                 Set.of());
     }
 
-    private void at(long second, Runnable act) {
-        run.world().in(second * SECOND, act);
+    private void at(long second, Runnable action) {
+        run.world().in(second * SECOND, action);
     }
 
     private SimulatedServer leader() {
@@ -68,7 +68,7 @@ class NamedScenariosTest {
         return server.node().orElseThrow();
     }
 
-    private void runsWell() {
+    private void assertRunPasses() {
         assertThat(run.run().violation()).isEmpty();
         assertThat(run.coverage().of(Counter.OPERATIONS_OK)).isGreaterThan(500);
     }
@@ -76,21 +76,21 @@ class NamedScenariosTest {
     @Test
     @DisplayName("transfer: the target leads at once in the next term, and its predecessor reports that")
     void transfer() {
-        List<CompletableFuture<NodeId>> handed = new ArrayList<>();
+        List<CompletableFuture<NodeId>> transfers = new ArrayList<>();
         List<SimulatedServer> servers = new ArrayList<>();
         List<Long> terms = new ArrayList<>();
         at(10, () -> {
             servers.add(follower());
             terms.add(leader().term());
-            handed.add(node(leader()).transferLeadership(follower().id().value()));
+            transfers.add(node(leader()).transferLeadership(follower().id().value()));
         });
         at(11, () -> {
             assertThat(servers.get(0).leads()).isTrue();
             assertThat(servers.get(0).term()).isEqualTo(terms.get(0) + 1);
-            assertThat(handed.get(0)).isCompletedWithValue(servers.get(0).id());
+            assertThat(transfers.get(0)).isCompletedWithValue(servers.get(0).id());
         });
 
-        runsWell();
+        assertRunPasses();
 
         assertThat(run.coverage().of(Counter.TRANSFERS)).isEqualTo(1);
     }
@@ -105,11 +105,11 @@ class NamedScenariosTest {
         });
         at(20, () -> {
             assertThat(preferred.get(0).leads()).isFalse();
-            run.nemesis().supervisor().abandon(leader());
+            run.nemesis().supervisor().stopIndefinitely(leader());
         });
         at(25, () -> assertThat(preferred.get(0).leads()).isTrue());
 
-        runsWell();
+        assertRunPasses();
     }
 
     @Test
@@ -128,16 +128,16 @@ class NamedScenariosTest {
             assertThat(run.oracle().committed()).isGreaterThan(committed.get(0));
         });
 
-        runsWell();
+        assertRunPasses();
     }
 
     @Test
     @DisplayName("suspected peer: a partitioned follower is reported as silent until it returns, and the leader stays")
     void suspectedPeer() {
-        List<SimulatedServer> both = new ArrayList<>();
+        List<SimulatedServer> leaderAndFollower = new ArrayList<>();
         Cut[] cut = new Cut[1];
         at(10, () -> {
-            both.addAll(List.of(leader(), follower()));
+            leaderAndFollower.addAll(List.of(leader(), follower()));
             cut[0] = new Cut(Fault.ISOLATION, follower()::leads);
             for (SimulatedServer other : run.servers()) {
                 cut[0].add(SimulatedNetwork.link(other.number(), follower().number()));
@@ -145,18 +145,23 @@ class NamedScenariosTest {
             }
             run.network().cut(cut[0]);
         });
-        at(12, () -> assertThat(silenceOf(both.get(1), both.get(0))).isBetween(SECOND, 3 * SECOND));
+        at(
+                12,
+                () -> assertThat(silenceOf(leaderAndFollower.get(1), leaderAndFollower.get(0)))
+                        .isBetween(SECOND, 3 * SECOND));
         at(16, () -> {
-            assertThat(silenceOf(both.get(1), both.get(0))).isGreaterThan(5 * SECOND);
-            assertThat(both.get(0).leads()).isTrue();
+            assertThat(silenceOf(leaderAndFollower.get(1), leaderAndFollower.get(0)))
+                    .isGreaterThan(5 * SECOND);
+            assertThat(leaderAndFollower.get(0).leads()).isTrue();
             run.network().heal(cut[0]);
         });
         at(20, () -> {
-            assertThat(silenceOf(both.get(1), both.get(0))).isLessThan(SECOND);
-            assertThat(both.get(0).leads()).isTrue();
+            assertThat(silenceOf(leaderAndFollower.get(1), leaderAndFollower.get(0)))
+                    .isLessThan(SECOND);
+            assertThat(leaderAndFollower.get(0).leads()).isTrue();
         });
 
-        runsWell();
+        assertRunPasses();
 
         assertThat(run.coverage().of(Mark.NOTICE_PEER_SILENCE)).isGreaterThanOrEqualTo(2);
     }
@@ -170,7 +175,7 @@ class NamedScenariosTest {
             run.nemesis().supervisor().close(victim);
         });
 
-        runsWell();
+        assertRunPasses();
 
         assertThat(run.nemesis().supervisor().crashes()).isEqualTo(1);
     }

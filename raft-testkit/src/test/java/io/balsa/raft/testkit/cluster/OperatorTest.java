@@ -23,15 +23,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OperatorTest {
 
     private static final int RUNS = 3;
-    private static final long OFTEN = 300_000_000L;
+    private static final long ACTION_INTERVAL_NANOS = 300_000_000L;
 
-    private static Coverage runs(Set<Fault> faults, Set<ActionKind> acts) {
+    private static Coverage runSeeds(Set<Fault> faults, Set<ActionKind> kinds) {
         Coverage coverage = new Coverage();
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan = Plan.of(seed, 3)
                     .with(NetworkProfile.RELIABLE)
                     .with(faults)
-                    .with(new OperatorProfile(2, acts, OFTEN));
+                    .with(new OperatorProfile(2, kinds, ACTION_INTERVAL_NANOS));
 
             RunResult result = new ClusterRun(plan).run();
 
@@ -46,8 +46,8 @@ class OperatorTest {
     @ParameterizedTest(name = "{0}")
     @EnumSource(ActionKind.class)
     @DisplayName("violates nothing with any kind of action when there are no faults")
-    void breaksNothing(ActionKind act) {
-        Coverage coverage = runs(Set.of(), EnumSet.of(act));
+    void violatesNothing(ActionKind kind) {
+        Coverage coverage = runSeeds(Set.of(), EnumSet.of(kind));
 
         assertThat(coverage.of(Counter.LIVENESS_RUN)).isEqualTo(RUNS);
     }
@@ -64,22 +64,22 @@ class OperatorTest {
         "SNAPSHOT, EXPORT, SNAPSHOTS_TAKEN",
     })
     @DisplayName("performs the actions that it requests")
-    void performsItsActions(ActionKind one, ActionKind other, Counter seen) {
-        assertThat(runs(Set.of(), EnumSet.of(one, other)).of(seen)).isPositive();
+    void performsItsActions(ActionKind one, ActionKind other, Counter expected) {
+        assertThat(runSeeds(Set.of(), EnumSet.of(one, other)).of(expected)).isPositive();
     }
 
     @Test
     @DisplayName("has every illegal request refused without effect")
-    void isRefused() {
-        Coverage coverage = runs(Set.of(), EnumSet.of(ActionKind.ILLEGAL));
+    void illegalRequestsAreRefused() {
+        Coverage coverage = runSeeds(Set.of(), EnumSet.of(ActionKind.ILLEGAL));
 
         assertThat(coverage.of(Counter.TRANSFERS)).isZero();
     }
 
     @Test
     @DisplayName("works while disks are wiped, and the wiped servers are readmitted")
-    void wipes() {
-        Coverage coverage = runs(EnumSet.of(Fault.WIPE), EnumSet.of(ActionKind.ADD_VOTER));
+    void wipedServersRejoin() {
+        Coverage coverage = runSeeds(EnumSet.of(Fault.WIPE), EnumSet.of(ActionKind.ADD_VOTER));
 
         assertThat(coverage.of(Counter.LEARNERS_PROMOTED)).isPositive();
     }
@@ -88,12 +88,13 @@ class OperatorTest {
     @DisplayName("repeats its run, event by event")
     void isDeterministic() {
         for (long seed = 1; seed <= RUNS; seed++) {
-            Plan plan = Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), OFTEN));
+            Plan plan =
+                    Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), ACTION_INTERVAL_NANOS));
 
             RunResult first = new ClusterRun(plan).run();
 
             assertThat(new ClusterRun(plan).run().hash()).as("seed %d", seed).isEqualTo(first.hash());
-            assertThat(new ClusterRun(plan).inSteps().run().hash())
+            assertThat(new ClusterRun(plan).checkingEveryEvent().run().hash())
                     .as("seed %d, in steps", seed)
                     .isEqualTo(first.hash());
         }

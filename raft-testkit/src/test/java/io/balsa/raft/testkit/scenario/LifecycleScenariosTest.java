@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 final class LifecycleScenariosTest {
 
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);
-    private static final SupportedLevels TWO = new SupportedLevels(2, 1, 2);
+    private static final SupportedLevels LEVEL_TWO = new SupportedLevels(2, 1, 2);
 
     private final LifecycleCluster cluster = new LifecycleCluster(1, Optional.empty());
 
@@ -53,7 +53,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void aNewClusterRaisesOnlyTheLibraryLevelByItself() {
-        bootstrap(TWO);
+        bootstrap(LEVEL_TWO);
 
         assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
         assertThat(status(1).historyId()).isPresent().isEqualTo(status(2).historyId());
@@ -70,28 +70,28 @@ final class LifecycleScenariosTest {
     void aNewClusterStopsAtTheLevelOfItsOldestMember() {
         cluster.start(cluster.newStore(1, 1, 2, 3), SupportedLevels.DEFAULT);
         cluster.start(cluster.newStore(2, 1, 2, 3), SupportedLevels.DEFAULT);
-        cluster.start(cluster.newStore(3, 1, 2, 3), TWO);
+        cluster.start(cluster.newStore(3, 1, 2, 3), LEVEL_TWO);
         cluster.write("first", 1, 2, 3);
-        cluster.pass(3 * LifecycleCluster.SECOND);
+        cluster.advance(3 * LifecycleCluster.SECOND);
 
         assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
     }
 
     @Test
     void aClusterAtLevelTwoStaysThereAfterAnUpgrade() {
-        bootstrap(TWO);
+        bootstrap(LEVEL_TWO);
 
         for (int id = 1; id <= 3; id++) {
             cluster.start(cluster.get(id).store(), SupportedLevels.DEFAULT);
             cluster.write("upgraded " + id, 1, 2, 3);
         }
-        cluster.pass(3 * LifecycleCluster.SECOND);
+        cluster.advance(3 * LifecycleCluster.SECOND);
 
         assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
     }
 
     @Test
-    void anActivationThatNamesLibraryLevelTwoKeepsAHigherOne() {
+    void anActivationDoesNotLowerTheLibraryLevel() {
         bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2));
 
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
@@ -124,7 +124,7 @@ final class LifecycleScenariosTest {
         bootstrap(SupportedLevels.BASELINE);
         upgradeAll();
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 1)), 1, 2, 3);
-        cluster.start(foreign, TWO);
+        cluster.start(foreign, LEVEL_TWO);
 
         assertRefused(node -> node.membership().addVoter(4, address(4)), "catch up");
 
@@ -137,7 +137,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void aSilentOrOutdatedLearnerBlocksActivation() {
-        bootstrap(TWO);
+        bootstrap(LEVEL_TWO);
         cluster.retryUntilDone(node -> node.membership().addLearner(4, address(4)), 1, 2, 3);
 
         assertRefused(node -> node.features().activate(new Levels(2, 2)), "node 4 did not reply");
@@ -146,8 +146,8 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void anEarlierReportDoesNotCount() {
-        bootstrap(TWO);
+    void activationIgnoresLevelsReportedBeforeADowngrade() {
+        bootstrap(LEVEL_TWO);
         int leader = cluster.awaitLeader(1, 2, 3).store().id();
         assertThat(status(leader).blockers(new Levels(2, 2))).isEmpty();
 
@@ -158,43 +158,44 @@ final class LifecycleScenariosTest {
 
     @Test
     void levelsCannotBeLowered() {
-        bootstrap(TWO);
+        bootstrap(LEVEL_TWO);
 
         assertRefused(node -> node.features().activate(Levels.BASELINE), "already runs at library level 2");
     }
 
     @Test
-    void anOutdatedJoinerStopsAndNeverVotes() {
-        bootstrap(TWO);
+    void anOutdatedJoiningNodeStopsAndNeverVotes() {
+        bootstrap(LEVEL_TWO);
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
         cluster.start(cluster.newStore(4, 1, 2, 3), SupportedLevels.DEFAULT);
 
         assertRefused(node -> node.membership().addVoter(4, address(4)), "catch up");
 
-        assertThatThrownBy(() -> cluster.get(4).end().getNow(null)).hasMessageContaining("application level 2");
+        assertThatThrownBy(() -> cluster.get(4).terminated().getNow(null)).hasMessageContaining("application level 2");
     }
 
     @Test
     void aDowngradedNodeAppliesNothingBeyondTheActivation() {
-        cluster.start(cluster.newStore(1, 1), TWO);
+        cluster.start(cluster.newStore(1, 1), LEVEL_TWO);
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1);
         cluster.write("new command", 1);
 
         cluster.start(cluster.get(1).store(), SupportedLevels.DEFAULT);
 
-        assertThatThrownBy(cluster.finish(cluster.get(1).end())::join).hasStackTraceContaining("application level 2");
+        assertThatThrownBy(cluster.awaitDone(cluster.get(1).terminated())::join)
+                .hasStackTraceContaining("application level 2");
         assertThat(cluster.get(1).journal()).isEmpty();
     }
 
     @Test
     void anEmptyNodeJoinsAcrossAForcedMembership() {
-        bootstrap(TWO);
+        bootstrap(LEVEL_TWO);
         Optional<String> before = status(1).historyId();
         LifecycleCluster.Store survivor = cluster.get(1).store();
         cluster.killAll();
         OfflineStore.on(survivor.disk()).forceMembership(Membership.ofVoters(List.of(LifecycleCluster.member(1))));
-        cluster.start(survivor, TWO);
-        cluster.start(cluster.newStore(2, 1), TWO);
+        cluster.start(survivor, LEVEL_TWO);
+        cluster.start(cluster.newStore(2, 1), LEVEL_TWO);
 
         cluster.retryUntilDone(node -> node.membership().addVoter(2, address(2)), 1);
         cluster.write("second", 1, 2);
@@ -208,22 +209,22 @@ final class LifecycleScenariosTest {
     private void bootstrap(SupportedLevels levels) {
         cluster.bootstrap(levels);
         cluster.write("first", 1, 2, 3);
-        cluster.pass(3 * LifecycleCluster.SECOND);
+        cluster.advance(3 * LifecycleCluster.SECOND);
     }
 
     private void upgradeAll() {
-        cluster.all().forEach(instance -> cluster.start(instance.store(), TWO));
+        cluster.all().forEach(instance -> cluster.start(instance.store(), LEVEL_TWO));
         cluster.write("upgraded", 1, 2, 3);
-        cluster.pass(3 * LifecycleCluster.SECOND);
+        cluster.advance(3 * LifecycleCluster.SECOND);
     }
 
     private FeatureStatus status(int id) {
-        return cluster.finish(cluster.get(id).node().features().status()).join();
+        return cluster.awaitDone(cluster.get(id).node().features().status()).join();
     }
 
     private void assertRefused(Function<RaftNode, CompletableFuture<?>> request, String message) {
         CompletableFuture<?> result =
-                cluster.finish(request.apply(cluster.awaitLeader(1, 2, 3).node()));
+                cluster.awaitDone(request.apply(cluster.awaitLeader(1, 2, 3).node()));
         assertThatThrownBy(result::join)
                 .hasCauseInstanceOf(ChangeRefusedException.class)
                 .hasMessageContaining(message);

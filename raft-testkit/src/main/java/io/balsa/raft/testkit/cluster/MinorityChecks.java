@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  *
  * <p>A run can stop only one minority. It keeps the servers that lost data, because their votes are the ones in doubt.
  */
-final class MinorityRules {
+final class MinorityChecks {
 
     private final ClusterRun run;
     private final ServerSupervisor supervisor;
@@ -27,7 +27,7 @@ final class MinorityRules {
     private final Draws draws;
     private final long boundNanos;
 
-    MinorityRules(ClusterRun run, long boundNanos) {
+    MinorityChecks(ClusterRun run, long boundNanos) {
         this.run = run;
         this.boundNanos = boundNanos;
         supervisor = run.nemesis().supervisor();
@@ -42,13 +42,13 @@ final class MinorityRules {
         if (draws.chance(0.4) && members().stream().noneMatch(integrity::cannotStart) && awaitCleanHealth()) {
             stopMinority("L9", Counter.MINORITIES_STOPPED_ON_HEALTH);
             run.clients().forEach(SimulatedClient::directToAll);
-            supervisor.bringBack();
+            supervisor.restartAll();
         }
     }
 
     /** Checks L8. The minority stays down. */
     void checkAfterRecovery() {
-        run.passUntil(() -> allMembers(health -> !health.has(RaftHealth.Kind.CANNOT_VOTE)), boundNanos);
+        run.advanceUntil(() -> allMembers(health -> !health.has(RaftHealth.Kind.CANNOT_VOTE)), boundNanos);
         stopMinority("L8", Counter.MINORITIES_STOPPED);
     }
 
@@ -56,7 +56,9 @@ final class MinorityRules {
     private boolean awaitCleanHealth() {
         long heartbeatNanos = run.plan().config().heartbeatInterval().toNanos();
         int cleanPolls = 0;
-        for (long end = run.world().nowNanos() + boundNanos; run.world().nowNanos() < end; run.pass(heartbeatNanos)) {
+        for (long end = run.world().nowNanos() + boundNanos;
+                run.world().nowNanos() < end;
+                run.advance(heartbeatNanos)) {
             cleanPolls = allMembers(health -> health.problems().isEmpty()) ? cleanPolls + 1 : 0;
             if (cleanPolls == 3) {
                 return true;
@@ -90,7 +92,7 @@ final class MinorityRules {
             return;
         }
         run.world().log("recovery", () -> "without " + stopped);
-        stopped.forEach(supervisor::abandon);
+        stopped.forEach(supervisor::stopIndefinitely);
         run.clients().forEach(client -> client.directTo(running));
         if (!servesNewWrite(running)) {
             throw new Violation(invariant, running + " do not serve without the minority " + stopped);
@@ -127,14 +129,14 @@ final class MinorityRules {
     }
 
     private boolean servesNewWrite(List<SimulatedServer> running) {
-        if (!run.passUntil(
+        if (!run.advanceUntil(
                 () -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
             return false;
         }
         OutcomeCounts answers = run.workload().ledger().outcomes();
         long committed = run.oracle().committed();
         long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED);
-        return run.passUntil(
+        return run.advanceUntil(
                 () -> run.oracle().committed() > committed && answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) > writes,
                 boundNanos);
     }

@@ -1,11 +1,11 @@
 package io.balsa.raft.testkit.cluster;
 
 /** Unwinds a thread whose process crashed while it was blocked on its disk. */
-final class ProcessGone extends RuntimeException {
+final class ProcessCrashed extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    ProcessGone() {
+    ProcessCrashed() {
         super("the process is gone", null, false, false);
     }
 }

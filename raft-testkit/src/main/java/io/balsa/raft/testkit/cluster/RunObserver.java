@@ -37,13 +37,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the server and message events of a run to the oracles, counters and trace. */
-final class RunWatch implements SimulatedNetwork.Watcher {
+final class RunObserver implements SimulatedNetwork.Watcher {
 
     private final World world;
     private final SafetyOracle oracle;
     private final CoverageWatch counters;
     private final Coverage coverage;
-    private final long[] latest; // by link: the highest sequence number delivered
+    private final long[] highestDelivered; // by link: the highest sequence number delivered
     private final TraceWriter traceWriter;
     private final RepairCounts repairs;
     private final MembershipTracker tracker;
@@ -52,7 +52,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
     private @Nullable Nemesis nemesis;
     private @Nullable Operator operator;
 
-    RunWatch(World world, SafetyOracle oracle, CoverageWatch counters, MembershipTracker tracker, Plan plan) {
+    RunObserver(World world, SafetyOracle oracle, CoverageWatch counters, MembershipTracker tracker, Plan plan) {
         int servers = plan.size();
         replay = plan.has(Trait.DURABLE) ? Optional.of(new FullReplay(plan.config())) : Optional.empty();
         this.plan = plan;
@@ -63,13 +63,13 @@ final class RunWatch implements SimulatedNetwork.Watcher {
         coverage = counters.coverage();
         traceWriter = new TraceWriter(world, servers);
         repairs = new RepairCounts(coverage, oracle::isUnderRepair);
-        latest = new long[SimulatedNetwork.link(servers, servers) + 1];
+        highestDelivered = new long[SimulatedNetwork.link(servers, servers) + 1];
     }
 
     /** Connects the fault injectors and operators that react to events. */
-    void connect(Nemesis itsNemesis, Operator itsOperator) {
-        nemesis = itsNemesis;
-        operator = itsOperator;
+    void connect(Nemesis runNemesis, Operator runOperator) {
+        nemesis = runNemesis;
+        operator = runOperator;
     }
 
     private Operator operator() {
@@ -94,9 +94,9 @@ final class RunWatch implements SimulatedNetwork.Watcher {
     void onRecovered(SimulatedServer server, Recovery recovery) {
         counters.onRecovered(recovery.cutBytes(), recovery.slotLost());
         repairs.onRecovered(server.id(), recovery);
-        boolean rots = plan.faults().contains(Fault.BIT_ROT);
+        boolean corruptsDisks = plan.faults().contains(Fault.BIT_ROT);
         if (plan.has(Trait.FILE_SNAPSHOTS)
-                && !rots
+                && !corruptsDisks
                 && !recovery.snapshots().damaged().isEmpty()) {
             throw new Violation(
                     "P5",
@@ -122,12 +122,12 @@ final class RunWatch implements SimulatedNetwork.Watcher {
     }
 
     void onWritten(SimulatedServer server, SnapshotInfo installed) {
-        world.note(installed.index());
+        world.addToHash(installed.index());
         counters.onLogCut(server.id());
     }
 
     void onCompacted(SimulatedServer server, long index) {
-        world.note(index);
+        world.addToHash(index);
         counters.onLogCut(server.id());
     }
 
@@ -170,13 +170,13 @@ final class RunWatch implements SimulatedNetwork.Watcher {
 
     @Override
     public void onDelivered(Message message, int link, long sentNumber) {
-        if (sentNumber < latest[link]) {
+        if (sentNumber < highestDelivered[link]) {
             coverage.count(Counter.MESSAGES_REORDERED);
         } else {
-            latest[link] = sentNumber;
+            highestDelivered[link] = sentNumber;
         }
-        if (message instanceof NodeMessage beside) {
-            counters.onDelivered(beside);
+        if (message instanceof NodeMessage nodeMessage) {
+            counters.onDelivered(nodeMessage);
         }
         world.log(Trace.MessageEvent.DELIVERED, message);
     }
@@ -188,13 +188,13 @@ final class RunWatch implements SimulatedNetwork.Watcher {
     }
 
     @Override
-    public void onRepeated(Message message) {
+    public void onDuplicated(Message message) {
         coverage.count(Counter.MESSAGES_DUPLICATED);
         world.log(Trace.MessageEvent.REPEATED, message);
     }
 
     @Override
-    public void onFirstStopped(Cut cut) {
+    public void onFirstBlocked(Cut cut) {
         switch (cut.shape()) {
             case DEAFNESS, MUTENESS -> coverage.count(Counter.ONE_WAY_PARTITIONS);
             case BRIDGE -> coverage.count(Counter.BRIDGES);
@@ -209,7 +209,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
     }
 
     @Override
-    public void onStopped(Message message) {
+    public void onBlocked(Message message) {
         coverage.count(Counter.MESSAGES_DROPPED);
         world.log(Trace.MessageEvent.STOPPED, message);
     }
@@ -241,7 +241,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
 
         @Override
         public void onReady(RaftCore core, Ready ready) {
-            world.note(ready.term() * 31 + ready.commitIndex());
+            world.addToHash(ready.term() * 31 + ready.commitIndex());
             if (world.isTraced()) {
                 traceWriter.ready(server, ready);
             }
@@ -277,7 +277,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
 
         @Override
         public void onResumed(LogPosition last) {
-            world.note(last.index());
+            world.addToHash(last.index());
             world.log(server, () -> "resumes its database after " + last);
             oracle.onResumed(server.id(), last);
             coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
@@ -299,7 +299,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
 
         @Override
         public void onApplied(EntryRun run, long index, byte[] result) {
-            world.note(index);
+            world.addToHash(index);
             oracle.onApplied(server.id(), run, index, result);
             counters.onApplied(run, index, result);
             replay.ifPresent(full -> full.onApplied(run, index, result));
@@ -308,7 +308,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
         @Override
         public void onSnapshotTaken(SnapshotInfo snapshot) {
             server.onSnapshotPublished(snapshot);
-            world.note(snapshot.index());
+            world.addToHash(snapshot.index());
             world.log(server, () -> "has taken a " + snapshot);
             oracle.onSnapshotTaken(server.id(), snapshot);
             counters.onSnapshotPublished(server.id(), snapshot);
@@ -317,7 +317,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
         @Override
         public void onSnapshotReceived(SnapshotInfo snapshot) {
             server.onSnapshotPublished(snapshot);
-            world.note(snapshot.index());
+            world.addToHash(snapshot.index());
             world.log(server, () -> "has received a " + snapshot);
             oracle.onSnapshotReceived(server.id(), snapshot);
             counters.onSnapshotPublished(server.id(), snapshot);
@@ -325,7 +325,7 @@ final class RunWatch implements SimulatedNetwork.Watcher {
 
         @Override
         public void onRestored(SnapshotInfo snapshot) {
-            world.note(snapshot.index());
+            world.addToHash(snapshot.index());
             world.log(server, () -> "is restored from a " + snapshot);
             oracle.onRestored(server.id(), snapshot);
         }

@@ -24,19 +24,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Draws the requests of an admin action, limited to those that leave the cluster able to make progress. */
-final class Requests {
+final class AdminRequests {
 
-    private static final int MOST_STEPS = 4;
+    private static final int MAX_STEPS = 4;
 
-    private static final PipelineConfig ONE_BY_ONE = new PipelineConfig(1, 3);
-    private static final BatchConfig PATIENT = new BatchConfig(5, 1 << 10, Duration.ofMillis(30));
+    private static final PipelineConfig UNPIPELINED = new PipelineConfig(1, 3);
+    private static final BatchConfig DELAYED_BATCHES = new BatchConfig(5, 1 << 10, Duration.ofMillis(30));
 
     private final List<SimulatedServer> servers;
     private final ServerSupervisor supervisor;
     private final RaftConfig config;
     private final IllegalRequests illegal;
 
-    Requests(List<SimulatedServer> servers, ServerSupervisor supervisor, RaftConfig config) {
+    AdminRequests(List<SimulatedServer> servers, ServerSupervisor supervisor, RaftConfig config) {
         this.servers = servers;
         this.supervisor = supervisor;
         this.config = config;
@@ -44,97 +44,103 @@ final class Requests {
     }
 
     /** Returns the requests in the order of sending; empty if none is possible. */
-    List<Request> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
-        ActionKind act = adminAction.kind();
-        if (act == ActionKind.ILLEGAL) {
-            List<Request> requests = new ArrayList<>(illegal.draw(adminAction, status, draws));
+    List<AdminRequest> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
+        ActionKind kind = adminAction.kind();
+        if (kind == ActionKind.ILLEGAL) {
+            List<AdminRequest> requests = new ArrayList<>(illegal.draw(adminAction, status, draws));
             if (draws.chance(0.3)) { // two concurrent changes: the second must wait for the first
                 change(ActionKind.SEVERAL, adminAction, status, draws).ifPresent(requests::add);
                 change(ActionKind.PRIORITIZE, adminAction, status, draws).ifPresent(requests::add);
             }
             return requests;
         }
-        return switch (act) {
+        return switch (kind) {
             case TRANSFER -> List.of(transfer(status, draws));
             case SNAPSHOT -> snapshots(draws);
             case EXPORT ->
-                List.of(Request.plain(
+                List.of(AdminRequest.plain(
                         "export its snapshot", node -> node.snapshots().export(new ByteArrayOutputStream())));
             case SWITCH_SETTINGS -> {
-                boolean usual = draws.nextBoolean();
-                switchSettings(usual, draws);
+                boolean original = draws.nextBoolean();
+                switchSettings(original, draws);
                 yield List.of();
             }
-            default -> change(act, adminAction, status, draws).map(List::of).orElse(List.of());
+            default -> change(kind, adminAction, status, draws).map(List::of).orElse(List.of());
         };
     }
 
-    private static List<Request> snapshots(Draws draws) {
-        Request one = Request.plain("take a snapshot", node -> node.snapshots().trigger());
-        return draws.chance(0.2) ? List.of(one, one) : List.of(one);
+    private static List<AdminRequest> snapshots(Draws draws) {
+        AdminRequest snapshot =
+                AdminRequest.plain("take a snapshot", node -> node.snapshots().trigger());
+        return draws.chance(0.2) ? List.of(snapshot, snapshot) : List.of(snapshot);
     }
 
-    private void switchSettings(boolean usual, Draws draws) {
+    private void switchSettings(boolean original, Draws draws) {
         boolean all = draws.nextBoolean();
         for (SimulatedServer server : servers) {
             if (all || draws.nextBoolean()) {
                 server.node().ifPresent(node -> {
-                    node.preVote(usual);
-                    node.pipelining(usual ? config.pipelining() : ONE_BY_ONE);
-                    node.batching(usual ? config.batching() : PATIENT);
+                    node.preVote(original);
+                    node.pipelining(original ? config.pipelining() : UNPIPELINED);
+                    node.batching(original ? config.batching() : DELAYED_BATCHES);
                 });
             }
         }
     }
 
-    private static Request transfer(RaftStatus status, Draws draws) {
+    private static AdminRequest transfer(RaftStatus status, Draws draws) {
         Membership membership = status.membership();
         List<NodeId> voters = new ArrayList<>(membership.voters());
         voters.remove(status.identity().node());
         if (voters.isEmpty() || draws.chance(0.3)) {
-            return Request.plain("transfer leadership", node -> node.transferLeadership());
+            return AdminRequest.plain("transfer leadership", node -> node.transferLeadership());
         }
         long id = voters.get(draws.nextInt(voters.size())).value();
-        return Request.plain("transfer leadership to " + id, node -> node.transferLeadership(id));
+        return AdminRequest.plain("transfer leadership to " + id, node -> node.transferLeadership(id));
     }
 
     // --- membership changes ---
 
-    private Optional<Request> change(ActionKind act, AdminAction adminAction, RaftStatus status, Draws draws) {
+    private Optional<AdminRequest> change(ActionKind kind, AdminAction adminAction, RaftStatus status, Draws draws) {
         TargetMembership intended = new TargetMembership(status.membership());
-        List<String> words = new ArrayList<>();
-        int steps = act == ActionKind.SEVERAL ? 2 + draws.nextInt(MOST_STEPS - 1) : 1;
+        List<String> descriptions = new ArrayList<>();
+        int steps = kind == ActionKind.SEVERAL ? 2 + draws.nextInt(MAX_STEPS - 1) : 1;
         for (int i = 0; i < steps; i++) {
-            ActionKind step = act == ActionKind.SEVERAL ? oneOfSeveral(draws) : act;
+            ActionKind step = kind == ActionKind.SEVERAL ? drawStepKind(draws) : kind;
             step(
                     step,
                     intended,
-                    new Step(adminAction.number() * 10 + i, status.identity().node(), words),
+                    new StepContext(
+                            adminAction.number() * 10 + i, status.identity().node(), descriptions),
                     draws);
         }
         Optional<Membership> target = intended.target();
-        if (words.isEmpty() || target.isEmpty() || !canProgressWith(target.get())) {
+        if (descriptions.isEmpty()
+                || target.isEmpty()
+                || !supervisor.integrity().canProgressWith(target.get())) {
             return Optional.empty();
         }
-        SortedSet<NodeId> going = new TreeSet<>(status.membership().members().keySet());
-        going.removeAll(target.get().members().keySet());
-        boolean checked = draws.nextBoolean() || act == ActionKind.SEVERAL;
+        SortedSet<NodeId> removed = new TreeSet<>(status.membership().members().keySet());
+        removed.removeAll(target.get().members().keySet());
+        boolean conditional = draws.nextBoolean() || kind == ActionKind.SEVERAL;
         long index = status.membershipIndex();
-        boolean direct = !checked && intended.change().steps().size() == 1;
-        return Optional.of(new Request(
-                String.join(" and ", words) + (checked ? ", if the membership is still that of " + index : ""),
+        boolean direct = !conditional && intended.change().steps().size() == 1;
+        return Optional.of(new AdminRequest(
+                String.join(" and ", descriptions)
+                        + (conditional ? ", if the membership is still that of " + index : ""),
                 node -> direct
-                        ? DirectCalls.ask(
+                        ? DirectCalls.send(
                                 node.membership(), intended.change().steps().get(0), status.membership())
-                        : node.membership().change(checked ? intended.change().onlyIfAt(index) : intended.change()),
+                        : node.membership()
+                                .change(conditional ? intended.change().onlyIfAt(index) : intended.change()),
                 target,
-                checked,
+                conditional,
                 tag(intended),
                 EnumSet.noneOf(ChangeRefusal.class),
                 true,
-                going,
+                removed,
                 draws.chance(0.4),
-                act == ActionKind.SEVERAL ? Optional.empty() : Optional.of(intended.change())));
+                kind == ActionKind.SEVERAL ? Optional.empty() : Optional.of(intended.change())));
     }
 
     /** The unused address that identifies this change, if any. */
@@ -147,12 +153,8 @@ final class Requests {
         return Optional.empty();
     }
 
-    private boolean canProgressWith(Membership target) {
-        return supervisor.integrity().canBecome(target);
-    }
-
-    private static ActionKind oneOfSeveral(Draws draws) {
-        List<ActionKind> acts = List.of(
+    private static ActionKind drawStepKind(Draws draws) {
+        List<ActionKind> kinds = List.of(
                 ActionKind.ADD_LEARNER,
                 ActionKind.ADD_VOTER,
                 ActionKind.PROMOTE,
@@ -161,24 +163,24 @@ final class Requests {
                 ActionKind.REPLACE,
                 ActionKind.MOVE,
                 ActionKind.PRIORITIZE);
-        return acts.get(draws.nextInt(acts.size()));
+        return kinds.get(draws.nextInt(kinds.size()));
     }
 
     /** The context that all steps of one change share. */
-    private record Step(int place, NodeId asked, List<String> words) {}
+    private record StepContext(int addressVariant, NodeId recipient, List<String> descriptions) {}
 
-    private void step(ActionKind act, TargetMembership intended, Step step, Draws draws) {
-        switch (act) {
-            case ADD_LEARNER, ADD_VOTER -> add(intended, step, act == ActionKind.ADD_VOTER, draws);
+    private void step(ActionKind kind, TargetMembership intended, StepContext step, Draws draws) {
+        switch (kind) {
+            case ADD_LEARNER, ADD_VOTER -> add(intended, step, kind == ActionKind.ADD_VOTER, draws);
             case PROMOTE ->
                 pick(intended.learners(), Optional.empty(), draws).ifPresent(id -> {
                     intended.promote(id);
-                    step.words.add("promote " + id);
+                    step.descriptions.add("promote " + id);
                 });
             case DEMOTE ->
-                pick(intended.voters(), Optional.of(step.asked), draws).ifPresent(id -> {
+                pick(intended.voters(), Optional.of(step.recipient), draws).ifPresent(id -> {
                     intended.demote(id);
-                    step.words.add("demote " + id);
+                    step.descriptions.add("demote " + id);
                 });
             case REMOVE -> remove(intended, step, draws);
             case REPLACE -> {
@@ -188,39 +190,39 @@ final class Requests {
             }
             case MOVE ->
                 pick(intended.members().keySet(), Optional.empty(), draws).ifPresent(id -> {
-                    String address = SimulatedNetwork.address((int) id.value(), step.place);
+                    String address = SimulatedNetwork.address((int) id.value(), step.addressVariant);
                     intended.alter(intended.member(id).withAddress(address));
-                    step.words.add("move " + id + " to " + address);
+                    step.descriptions.add("move " + id + " to " + address);
                 });
             case PRIORITIZE ->
                 pick(intended.members().keySet(), Optional.empty(), draws).ifPresent(id -> {
                     int priority = draws.nextInt(3);
                     intended.alter(intended.member(id).withPriority(priority));
-                    step.words.add("give " + id + " priority " + priority);
+                    step.descriptions.add("give " + id + " priority " + priority);
                 });
-            default -> throw new IllegalStateException(act + " is no step of a change");
+            default -> throw new IllegalStateException(kind + " is no step of a change");
         }
     }
 
-    private boolean add(TargetMembership intended, Step step, boolean voter, Draws draws) {
+    private boolean add(TargetMembership intended, StepContext step, boolean voter, Draws draws) {
         List<SimulatedServer> others = new ArrayList<>(servers);
         others.removeIf(server -> intended.members().containsKey(server.id())
                 || supervisor.integrity().hasUnrepairedLoss(server)
-                || server.id().equals(step.asked));
+                || server.id().equals(step.recipient));
         if (others.isEmpty()) {
             return false;
         }
         SimulatedServer server = others.get(draws.nextInt(others.size()));
-        String address = SimulatedNetwork.address(server.number(), step.place);
+        String address = SimulatedNetwork.address(server.number(), step.addressVariant);
         intended.add(new Member(server.id(), address), voter);
-        step.words.add("add " + server.id() + (voter ? " as a voter" : " as a learner"));
+        step.descriptions.add("add " + server.id() + (voter ? " as a voter" : " as a learner"));
         return true;
     }
 
-    private static void remove(TargetMembership intended, Step step, Draws draws) {
-        pick(intended.members().keySet(), Optional.of(step.asked), draws).ifPresent(id -> {
+    private static void remove(TargetMembership intended, StepContext step, Draws draws) {
+        pick(intended.members().keySet(), Optional.of(step.recipient), draws).ifPresent(id -> {
             intended.remove(id);
-            step.words.add("remove " + id);
+            step.descriptions.add("remove " + id);
         });
     }
 

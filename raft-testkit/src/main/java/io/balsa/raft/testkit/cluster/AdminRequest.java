@@ -15,49 +15,50 @@ import java.util.function.Function;
 /**
  * An admin request to a node.
  *
- * @param what a description for the trace
- * @param ask sends the request
+ * @param description a description for the trace
+ * @param call sends the request
  * @param target the intended membership, if this is a membership change that may succeed
  * @param exact whether the result must equal the target, because no concurrent change is possible
  * @param tag an address that only this request uses, if any
  * @param refusals the allowed refusals besides the transient ones; empty allows any
  * @param isLegal whether it may succeed
- * @param going the members that it removes
+ * @param removed the members that it removes
  * @param stopsRemoved whether the removed members are stopped
  * @param repeatable the change, if the operator may repeat or withdraw it
  */
-record Request(
-        String what,
-        Function<RaftNode, CompletableFuture<?>> ask,
+record AdminRequest(
+        String description,
+        Function<RaftNode, CompletableFuture<?>> call,
         Optional<Membership> target,
         boolean exact,
         Optional<String> tag,
         Set<ChangeRefusal> refusals,
         boolean isLegal,
-        SortedSet<NodeId> going,
+        SortedSet<NodeId> removed,
         boolean stopsRemoved,
         Optional<MembershipChange> repeatable) {
 
     /** A request that may succeed and does not change the membership. */
-    static Request plain(String what, Function<RaftNode, CompletableFuture<?>> ask) {
-        return of(what, ask, Optional.empty(), Set.of(), true);
+    static AdminRequest plain(String description, Function<RaftNode, CompletableFuture<?>> call) {
+        return of(description, call, Optional.empty(), Set.of(), true);
     }
 
     /** A request that must be refused, for one of these reasons or a transient one. */
-    static Request illegal(String what, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> ask) {
-        return of(what, ask, Optional.empty(), refusals, false);
+    static AdminRequest illegal(
+            String description, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> call) {
+        return of(description, call, Optional.empty(), refusals, false);
     }
 
     /** A request that is not repeated, and after which no server is stopped. */
-    static Request of(
-            String what,
-            Function<RaftNode, CompletableFuture<?>> ask,
+    static AdminRequest of(
+            String description,
+            Function<RaftNode, CompletableFuture<?>> call,
             Optional<Membership> target,
             Set<ChangeRefusal> refusals,
             boolean isLegal) {
-        return new Request(
-                what,
-                ask,
+        return new AdminRequest(
+                description,
+                call,
                 target,
                 false,
                 Optional.empty(),
@@ -69,13 +70,22 @@ record Request(
     }
 
     /** Returns a copy with an address that must never appear in a log. */
-    Request tagged(String address) {
-        return new Request(
-                what, ask, target, exact, Optional.of(address), refusals, isLegal, going, stopsRemoved, repeatable);
+    AdminRequest tagged(String address) {
+        return new AdminRequest(
+                description,
+                call,
+                target,
+                exact,
+                Optional.of(address),
+                refusals,
+                isLegal,
+                removed,
+                stopsRemoved,
+                repeatable);
     }
 
     /** Whether this request removes the given server. */
     boolean removes(NodeId id) {
-        return going.contains(id);
+        return removed.contains(id);
     }
 }

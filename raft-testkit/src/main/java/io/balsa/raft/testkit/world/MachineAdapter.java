@@ -21,7 +21,7 @@ import java.util.Optional;
  * A workload's state machine with the capabilities that the plan adds to it. The node detects capabilities by type, so each combination
  * is a type of its own, composed of the interfaces below.
  */
-public record HostedMachine(
+public record MachineAdapter(
         StateMachine machine,
         Runnable onCaptured,
         Optional<SimulatedDatabase.Connection> database,
@@ -65,26 +65,26 @@ public record HostedMachine(
 
     private interface Base extends StateMachine {
 
-        HostedMachine host();
+        MachineAdapter adapter();
 
         @Override
         default byte[] apply(Command command) {
-            return host().forWriting().apply(command);
+            return adapter().forWriting().apply(command);
         }
 
         @Override
         default void levelChanged(int from, int to) {
-            host().forWriting().levelChanged(from, to);
+            adapter().forWriting().levelChanged(from, to);
         }
 
         @Override
         default Optional<SnapshotWriter> snapshot() {
-            return host().snapshot();
+            return adapter().snapshot();
         }
 
         @Override
         default void restore(InputStream in) throws IOException {
-            host().replace(() -> host().machine.restore(in));
+            adapter().replace(() -> adapter().machine.restore(in));
         }
     }
 
@@ -92,8 +92,8 @@ public record HostedMachine(
 
         @Override
         default List<byte[]> applyAll(List<Command> commands) {
-            host().coverage.count(Counter.BATCHES_APPLIED, commands.size() > 1 ? 1 : 0);
-            return host().forWriting() instanceof BatchStateMachine batching
+            adapter().coverage.count(Counter.BATCHES_APPLIED, commands.size() > 1 ? 1 : 0);
+            return adapter().forWriting() instanceof BatchStateMachine batching
                     ? batching.applyAll(commands)
                     : BatchStateMachine.super.applyAll(commands);
         }
@@ -103,7 +103,10 @@ public record HostedMachine(
 
         @Override
         default FileCapture capture() {
-            return host().checkpoints.orElseThrow().capture(host().snapshot().orElseThrow());
+            return adapter()
+                    .checkpoints
+                    .orElseThrow()
+                    .capture(adapter().snapshot().orElseThrow());
         }
 
         @Override
@@ -113,8 +116,10 @@ public record HostedMachine(
 
         @Override
         default void restore(SnapshotFiles files) throws IOException {
-            host().replace(() ->
-                    host().machine.restore(host().checkpoints.orElseThrow().read(files)));
+            adapter()
+                    .replace(() -> adapter()
+                            .machine
+                            .restore(adapter().checkpoints.orElseThrow().read(files)));
         }
 
         @Override
@@ -127,38 +132,38 @@ public record HostedMachine(
 
         @Override
         default void open(RecordSink stored) {
-            host().database.orElseThrow().open(stored);
+            adapter().database.orElseThrow().open(stored);
         }
 
         @Override
         default void commit(RecordChanges changes) {
-            host().database.orElseThrow().commit(changes);
+            adapter().database.orElseThrow().commit(changes);
         }
 
         @Override
         default void clear() {
-            host().database.orElseThrow().clear();
+            adapter().database.orElseThrow().clear();
         }
 
         @Override
         default void close() {
-            host().database.orElseThrow().close();
+            adapter().database.orElseThrow().close();
         }
     }
 
-    private record Basic(HostedMachine host) implements Base {}
+    private record Basic(MachineAdapter adapter) implements Base {}
 
-    private record Batched(HostedMachine host) implements Batches {}
+    private record Batched(MachineAdapter adapter) implements Batches {}
 
-    private record WithFiles(HostedMachine host) implements Files {}
+    private record WithFiles(MachineAdapter adapter) implements Files {}
 
-    private record BatchedWithFiles(HostedMachine host) implements Batches, Files {}
+    private record BatchedWithFiles(MachineAdapter adapter) implements Batches, Files {}
 
-    private record DurableBasic(HostedMachine host) implements Durable {}
+    private record DurableBasic(MachineAdapter adapter) implements Durable {}
 
-    private record DurableBatched(HostedMachine host) implements Durable, Batches {}
+    private record DurableBatched(MachineAdapter adapter) implements Durable, Batches {}
 
-    private record DurableWithFiles(HostedMachine host) implements Durable, Files {}
+    private record DurableWithFiles(MachineAdapter adapter) implements Durable, Files {}
 
-    private record DurableBatchedWithFiles(HostedMachine host) implements Durable, Batches, Files {}
+    private record DurableBatchedWithFiles(MachineAdapter adapter) implements Durable, Batches, Files {}
 }

@@ -15,70 +15,70 @@ import io.balsa.raft.testkit.world.ForwardingStorage;
 import java.nio.ByteBuffer;
 
 /** A storage wrapper that reports the state found on opening, and every later write. */
-final class WatchedStorage extends ForwardingStorage {
+final class ObservedStorage extends ForwardingStorage {
 
     private final FileStorage storage;
     private final SimulatedServer server;
-    private final RunWatch watcher;
+    private final RunObserver observer;
     private final Coverage coverage;
 
-    WatchedStorage(FileStorage storage, SimulatedServer server, RunWatch watcher, Coverage coverage) {
+    ObservedStorage(FileStorage storage, SimulatedServer server, RunObserver observer, Coverage coverage) {
         super(storage);
         this.storage = storage;
         this.server = server;
-        this.watcher = watcher;
+        this.observer = observer;
         this.coverage = coverage;
     }
 
     @Override
     public StoredState open(NodeIdentity identity, Membership initialMembership) {
         StoredState found = storage.open(identity, initialMembership);
-        watcher.onStart(server, found, entriesOf(found));
-        storage.recovery().ifPresent(recovery -> watcher.onRecovered(server, recovery));
+        observer.onStart(server, found, entriesOf(found));
+        storage.recovery().ifPresent(recovery -> observer.onRecovered(server, recovery));
         return found;
     }
 
     @Override
     public void writeHardState(HardState hardState) {
         storage.writeHardState(hardState);
-        watcher.onWritten(server, hardState);
+        observer.onWritten(server, hardState);
     }
 
     @Override
     public void append(EntryRun run) {
         storage.append(run);
-        watcher.onWritten(server, run);
+        observer.onWritten(server, run);
     }
 
     @Override
     public void sync() {
-        server.whileDiskSyncs();
+        server.simulateSyncDelay();
         storage.sync();
         server.diskFaults().onSynced();
     }
 
     @Override
     public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-        if (server.diskFaults().hasFailedReception()) {
+        if (server.diskFaults().hasFailedSnapshotReceipt()) {
             throw new Violation("L3", server + " receives a snapshot again after a failed sync, which cannot succeed");
         }
-        return new Receiving(storage.receiveSnapshot(announced), coverage);
+        return new SkipCountingSink(storage.receiveSnapshot(announced), coverage);
     }
 
     @Override
     public void installSnapshot(SnapshotInfo snapshot) {
         storage.installSnapshot(snapshot);
-        watcher.onWritten(server, snapshot);
+        observer.onWritten(server, snapshot);
     }
 
     @Override
     public void compact(long index) {
         storage.compact(index);
-        watcher.onCompacted(server, index);
+        observer.onCompacted(server, index);
     }
 
     /** Counts the writes after which the storage skips content that it already has. */
-    private record Receiving(SnapshotSink sink, Coverage coverage) implements SnapshotSink {
+    private record SkipCountingSink(SnapshotSink sink, Coverage coverage) implements SnapshotSink {
 
         @Override
         public long position() {
