@@ -15,7 +15,7 @@ import java.util.function.Function;
 /**
  * An admin request to a node.
  *
- * @param description a description for the trace
+ * @param description the text for the trace and for violations
  * @param call sends the request
  * @param target the intended membership, if this is a membership change that may succeed
  * @param exact whether the result must equal the target, because no concurrent change is possible
@@ -24,7 +24,7 @@ import java.util.function.Function;
  * @param isLegal whether it may succeed
  * @param removed the members that it removes
  * @param stopsRemoved whether the removed members are stopped
- * @param repeatable the change, if the operator may repeat or withdraw it
+ * @param repeatable the change, if the operator may retry or withdraw it
  */
 record AdminRequest(
         String description,
@@ -69,7 +69,7 @@ record AdminRequest(
                 Optional.empty());
     }
 
-    /** Returns a copy with an address that must never appear in a log. */
+    /** Returns a copy with a tag. If the request is refused, that address must not appear in any log. */
     AdminRequest tagged(String address) {
         return new AdminRequest(
                 description,

@@ -126,8 +126,7 @@ final class AdminRequests {
         long index = status.membershipIndex();
         boolean direct = !conditional && intended.change().steps().size() == 1;
         return Optional.of(new AdminRequest(
-                String.join(" and ", descriptions)
-                        + (conditional ? ", if the membership is still that of " + index : ""),
+                String.join(" and ", descriptions) + (conditional ? ", if the membership index is still " + index : ""),
                 node -> direct
                         ? DirectCalls.send(
                                 node.membership(), intended.change().steps().get(0), status.membership())
@@ -166,7 +165,10 @@ final class AdminRequests {
         return kinds.get(draws.nextInt(kinds.size()));
     }
 
-    /** The context that all steps of one change share. */
+    /**
+     * The inputs of one step: a number for a new address, the server that gets the request, and the descriptions so
+     * far.
+     */
     private record StepContext(int addressVariant, NodeId recipient, List<String> descriptions) {}
 
     private void step(ActionKind kind, TargetMembership intended, StepContext step, Draws draws) {
@@ -200,7 +202,7 @@ final class AdminRequests {
                     intended.alter(intended.member(id).withPriority(priority));
                     step.descriptions.add("give " + id + " priority " + priority);
                 });
-            default -> throw new IllegalStateException(kind + " is no step of a change");
+            default -> throw new IllegalStateException(kind + " is not a membership change");
         }
     }
 

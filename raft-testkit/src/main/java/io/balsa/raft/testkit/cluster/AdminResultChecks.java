@@ -50,14 +50,9 @@ final class AdminResultChecks {
     private final Consumer<ChangeRefusal> onRefused;
     private final List<PendingRequest> pending = new ArrayList<>();
     private final List<AdminRequest> refused = new ArrayList<>();
-    private final Set<String> retriedAddresses = new TreeSet<>(); // addresses that a second request has named
+    private final Set<String> retriedAddresses = new TreeSet<>(); // addresses added by a retried change
     private Optional<Violation> violation = Optional.empty();
 
-    /**
-     * Creates a checker with no pending requests.
-     *
-     * @param onRefused called for each refusal
-     */
     AdminResultChecks(World world, MembershipTracker tracker, Consumer<ChangeRefusal> onRefused) {
         this.onRefused = onRefused;
         this.world = world;
@@ -147,7 +142,7 @@ final class AdminResultChecks {
                     || request.refusals().contains(refusal.reason());
             require(expected, request, failure);
             if (refusal.reason() == ChangeRefusal.CATCH_UP_TIMED_OUT || refusal.reason() == ChangeRefusal.SUPERSEDED) {
-                return; // it stays a learner
+                return; // the server was added and stays a learner, so the change is in a log
             }
         } else if (error.get() instanceof ProposalRefusedException) {
             require(!request.isLegal(), request, failure);
@@ -185,14 +180,13 @@ final class AdminResultChecks {
         } else if (result instanceof NodeId leader) {
             if (tracker.lastTermLed(leader) <= term) {
                 throw new Violation(
-                        "R6",
-                        "an operator was told that " + leader + " leads after term " + term + ", and it does not");
+                        "R6", "a transfer returned " + leader + ", which has not led any term after " + term);
             }
         } else if (result instanceof SnapshotInfo snapshot) {
             if (!snapshot.membership().equals(tracker.committedAt(snapshot.index()))) {
                 throw new Violation(
                         "M8",
-                        snapshot + " holds " + snapshot.membership() + " and not "
+                        snapshot + " holds " + snapshot.membership() + " instead of "
                                 + tracker.committedAt(snapshot.index()));
             }
         }

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * One run of a simulated cluster: a chaos phase with faults, then the {@link LivenessPhase}, in which first a quorum and then
- * the whole cluster must make progress.
+ * One run of a simulated cluster: a chaos phase with faults, then the {@link LivenessPhase}, in which first a quorum
+ * and then the whole cluster must make progress.
  */
 public final class ClusterRun {
 
@@ -132,7 +132,7 @@ public final class ClusterRun {
                 violation);
     }
 
-    /** Some seeds go on with a separate cluster, for operations that span histories or releases. Users' workloads skip it. */
+    /** Some seeds also run a scripted scenario on a separate cluster. Runs with a user's workload skip this. */
     private void runLifecycleScenario() {
         if (!(workload instanceof RegisterWorkload)) {
             return;
@@ -141,7 +141,7 @@ public final class ClusterRun {
             runLifecycleScenario(Optional.empty());
         } catch (Violation found) {
             if (trace.isPresent()) {
-                runLifecycleScenario(trace); // only a failing scenario belongs in the trace
+                runLifecycleScenario(trace); // repeat it with tracing; passing scenarios are not traced
             }
             throw found;
         }
@@ -195,7 +195,7 @@ public final class ClusterRun {
         operator.end();
     }
 
-    /** Advances time. Under tolerable faults, commits may pause only briefly (L6). */
+    /** Advances time in a run whose faults the cluster must tolerate, so commits may pause only briefly (L6). */
     private void advanceRequiringCommits(long nanos) {
         long bound = LivenessPhase.BOUND_IN_TIMEOUTS * plan.electionTimeoutMaxNanos();
         for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
@@ -260,7 +260,7 @@ public final class ClusterRun {
                 step();
             }
         } catch (Violation found) {
-            // the blocked process may have crashed, and would then swallow the violation
+            // Throw it later: if the blocked process has crashed, its exceptions are discarded.
             violationWhileBlocked = Optional.of(found);
         } finally {
             serverIsBlocked = false;

@@ -18,7 +18,7 @@ final class DataIntegrity {
     private final List<SimulatedServer> servers;
     private final Predicate<NodeId> underRepair; // servers that detected a loss and are not yet repaired
     private final BitSet corrupted = new BitSet(); // servers that lost durable data and have not restarted since
-    private final BitSet unstartable = new BitSet(); // those of them that refused to start
+    private final BitSet unstartable = new BitSet(); // corrupted servers that refused to start
     private final BitSet lostData = new BitSet(); // at any time in the run
 
     DataIntegrity(
@@ -45,7 +45,7 @@ final class DataIntegrity {
         unstartable.set(server.number());
     }
 
-    /** Records that a server has recovered its storage and knows what is left. */
+    /** Records that a server has restarted, and has therefore detected any data loss. */
     void onStarted(SimulatedServer server) {
         corrupted.clear(server.number());
     }
@@ -102,7 +102,7 @@ final class DataIntegrity {
         return count > voters.size() / 2;
     }
 
-    /** Whether they form a quorum of every membership that may still take effect. */
+    /** Whether the matching intact servers form a quorum of every membership that may still take effect. */
     boolean isQuorumOfAll(Predicate<SimulatedServer> counted) {
         for (Membership membership : tracker.possible()) {
             if (!isQuorum(membership, counted)) {
@@ -118,8 +118,9 @@ final class DataIntegrity {
     }
 
     /**
-     * Whether a server may restart with an empty disk. The cluster must make progress without it and detect the new
-     * store, and too few other servers may be empty to bootstrap the cluster again.
+     * Whether a server may restart with an empty disk. The other servers must form a quorum and be able to detect its
+     * new store id. Also, the empty servers must not become a majority of the initial voters, which could bootstrap the
+     * cluster again.
      */
     boolean canBeWiped(SimulatedServer server) {
         int emptyVoters = 0;
@@ -132,7 +133,7 @@ final class DataIntegrity {
                 && isQuorumOfAll(other -> !other.equals(server));
     }
 
-    /** A server whose store id is unknown would count as a voter at once, and could vote twice in a term. */
+    /** If its store id is not recorded, a wiped server counts as a voter at once, and could vote twice in a term. */
     private boolean hasUnrecordedStore(SimulatedServer server) {
         for (Membership membership : tracker.possible()) {
             if (membership.isVoter(server.id()) && membership.storeOf(server.id()) == 0) {
@@ -147,7 +148,7 @@ final class DataIntegrity {
         return isQuorum(target, server -> true);
     }
 
-    /** Whether no more voters may go down in a run that requires continuous progress. */
+    /** Whether one more stopped voter would cost the cluster its quorum. */
     boolean isAtFailureLimit() {
         for (Membership membership : tracker.possible()) {
             long down = servers.stream()

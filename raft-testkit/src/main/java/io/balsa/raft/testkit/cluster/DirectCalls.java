@@ -38,6 +38,6 @@ final class DirectCalls {
                     ? admin.setPriority(member.id().value(), member.priority())
                     : admin.changeAddress(member.id().value(), member.address());
         }
-        throw new IllegalStateException(step + " is not known");
+        throw new IllegalStateException("unknown step " + step);
     }
 }

@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tries to produce figure 3.7 of the dissertation (figure 8 of the paper): an entry of an earlier term reaches a
- * majority, is not committed, and is overwritten. Random faults alone rarely get there, so this class scripts them.
+ * majority, is not committed, and is overwritten. Random faults rarely produce it, so this class scripts the
+ * partitions.
  *
- * <p>The first leader is partitioned while clients write to it. The second is taken out as soon as it is elected. The
- * first returns, replicates its old entries, and is taken out before it replicates any of its new term. The second
- * returns and wins with a later last term. Election results and replication progress stay random.
+ * <p>The first leader is partitioned while clients write to it. The second leader is partitioned as soon as it is
+ * elected. The first is then reconnected and re-elected, replicates its old entries, and is partitioned before it
+ * replicates an entry of its new term. Finally the second returns, and wins because its last term is higher. Election
+ * results and replication progress stay random.
  */
 final class FigureEight {
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Repeats and withdraws an operator's membership changes, whatever their outcome, and checks the replies (R6). */
+/** Retries or withdraws the operator's membership changes, whatever their outcome was, and checks the replies (R6). */
 final class FollowUps {
 
     private static final long SECOND = 1_000_000_000L;
@@ -49,7 +49,7 @@ final class FollowUps {
         ended = true;
     }
 
-    /** Plans what follows a change that was just requested. It must name each server once. */
+    /** Schedules the follow-ups of a change that was just requested. The change must not name a server twice. */
     void plan(AdminAction adminAction, MembershipChange change, SimulatedServer recipient) {
         Draws draws = Draws.stream(adminAction.seed(), "follow-up");
         List<Member> addedVoters = newVoters(change);
@@ -83,7 +83,7 @@ final class FollowUps {
         return servers.get((int) id.value() - 1);
     }
 
-    /** While the newcomer is a learner, removes it, readdresses it, or removes another member ahead of it. */
+    /** While the added server is still a learner, removes it, changes its address, or removes an existing voter. */
     private void changeDuringCatchUp(AdminAction adminAction, NodeId added, Draws draws) {
         Optional<SimulatedServer> leader = nemesis.leader();
         Optional<Membership> current =
@@ -151,16 +151,16 @@ final class FollowUps {
     }
 
     private void check(MembershipChange change, Membership result, long committedIndex, List<Member> wiped) {
-        String description = "an operator was told that " + change.steps() + " is made";
+        String description = "the change " + change.steps() + " was reported as complete";
         if (!tracker.wasCommittedSince(result, committedIndex)) {
-            throw new Violation("R6", description + " by " + result + ", which was out of date before the request");
+            throw new Violation("R6", description + " with " + result + ", which was out of date before the request");
         }
         if (!new TargetMembership(result)
                 .withRemainingSteps(change)
                 .target()
                 .filter(target -> TargetMembership.isFulfilledBy(target, result))
                 .isPresent()) {
-            throw new Violation("R6", description + ", but got " + result);
+            throw new Violation("R6", description + ", but the result is " + result);
         }
         for (Member lost : wiped) {
             if (result.storeOf(lost.id()) == lost.storeId()) {

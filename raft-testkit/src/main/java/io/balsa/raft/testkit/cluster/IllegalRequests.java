@@ -75,10 +75,7 @@ final class IllegalRequests {
             case 1 -> {
                 Member duplicate = new Member(voter, unusedAddress(voter, adminAction));
                 yield refused(
-                        "add " + voter + " once more",
-                        change.addVoter(duplicate),
-                        status,
-                        ChangeRefusal.ALREADY_A_MEMBER);
+                        "add " + voter + " again", change.addVoter(duplicate), status, ChangeRefusal.ALREADY_A_MEMBER);
             }
             case 2 -> withAddressInUse(status, voter);
             case 3 -> refused("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
@@ -102,7 +99,7 @@ final class IllegalRequests {
             case 0 -> List.of(stale(status, voter, unusedAddress(voter, adminAction)));
             case 1 ->
                 List.of(AdminRequest.illegal(
-                        "propose too much",
+                        "propose an oversized command",
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.propose(new byte[maxCommandBytes + 1])));
             case 2 -> List.of(transferToNonVoter(status.membership(), draws));
@@ -114,7 +111,6 @@ final class IllegalRequests {
         };
     }
 
-    /** Returns an unused address. */
     private static String unusedAddress(NodeId id, AdminAction adminAction) {
         return SimulatedNetwork.address((int) id.value(), adminAction.number() * 10 + 9);
     }
@@ -135,8 +131,8 @@ final class IllegalRequests {
     }
 
     /**
-     * A request that must be refused for this reason, unless the membership has changed or a transient refusal comes
-     * first.
+     * Returns a request that must be refused for this reason, unless the membership changes first or a transient
+     * refusal applies. Returns none while the membership is joint.
      */
     private static List<AdminRequest> refused(
             String description, MembershipChange change, RaftStatus status, ChangeRefusal reason) {
@@ -154,7 +150,7 @@ final class IllegalRequests {
                 .alter(status.membership().member(voter).orElseThrow().withAddress(address))
                 .onlyIfAt(index);
         return AdminRequest.illegal(
-                        "move " + voter + " if the membership is that of " + index,
+                        "move " + voter + " if the membership index is " + index,
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.membership().change(change))
                 .tagged(address);

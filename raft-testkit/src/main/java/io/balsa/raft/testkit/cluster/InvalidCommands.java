@@ -22,8 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that proposes invalid commands, plain and in sessions; no leader may append one that its validator refuses (V1). A command
- * names one server whose validator accepts it, as during a rolling upgrade. Otherwise no follower would ever forward one.
+ * A client that proposes invalid commands, with and without a session. No leader may append a command that its
+ * validator refuses (V1).
+ *
+ * <p>The last byte of a command names the one server whose validator accepts it, as can happen during a rolling
+ * upgrade. Without that, no follower would ever forward an invalid command.
  */
 final class InvalidCommands {
 
@@ -48,7 +51,7 @@ final class InvalidCommands {
         return plan.has(Trait.VALIDATOR) ? List.of(validator) : List.of();
     }
 
-    /** Looks at the end, where a session request also has its command. */
+    /** Examines the end of the payload, because a session request ends with its command. */
     private static boolean isInvalid(ByteBuffer payload, int server) {
         int last = payload.limit() - 1;
         return payload.remaining() > PREFIX.length

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  */
 final class LivenessPhase {
 
-    static final int BOUND_IN_TIMEOUTS = 20; // in maximum election timeouts
+    static final int BOUND_IN_TIMEOUTS = 20; // in multiples of the maximum election timeout
     private static final long LONGEST_STALL_NANOS = 10_000_000_000L;
     private static final int STABLE_TIMEOUTS = 50;
     private static final int REQUESTS_TO_SERVE = 10;
@@ -70,7 +70,7 @@ final class LivenessPhase {
                 && run.plan().config().checkQuorum()) {
             awaitDisks(core);
             requireLeader();
-            sendFalseDeathReports(leader().orElseThrow(() -> new Violation("L4", "the leader is gone")));
+            sendFalseDeathReports(leader().orElseThrow(() -> new Violation("L4", "the core has no leader")));
             requireStableAfterDelays();
         }
         heal();
@@ -99,8 +99,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Chooses the core: intact servers that include an electable one and form a quorum in every membership that may
-     * still take effect, and possibly more servers.
+     * Chooses the core from the intact servers. It must include a server that can be elected, and form a quorum of
+     * every membership that may still take effect. Sometimes more servers are added.
      *
      * <p>Returns false if there is no such set. For example, a learner may hold an uncommitted entry from a server that
      * has since lost data. The cluster is then stuck if it needs the learner's vote in a membership that the learner
@@ -134,15 +134,15 @@ final class LivenessPhase {
         return suffices && canElect;
     }
 
-    /** Those of these servers that are current members. */
+    /** Filters these servers down to the members of the committed membership. */
     private List<SimulatedServer> membersOf(List<SimulatedServer> among) {
         Membership membership = run.tracker().committed();
         return among.stream().filter(server -> membership.contains(server.id())).toList();
     }
 
     /**
-     * Stops the servers outside the core, or lets them send but not receive. In the latter case a leader steps down
-     * only with CheckQuorum.
+     * Stops or partitions the servers outside the core. They may keep sending only with CheckQuorum, because otherwise
+     * a leader among them would never step down.
      */
     private void isolateCore() {
         boolean canSend = mayKeepSending();
@@ -167,7 +167,7 @@ final class LivenessPhase {
         run.world()
                 .log(
                         "recovery",
-                        () -> "the core is " + core + "; possible are "
+                        () -> "the core is " + core + "; the possible memberships are "
                                 + run.tracker().possible().stream()
                                         .map(TraceWriter::describe)
                                         .toList());
@@ -198,7 +198,7 @@ final class LivenessPhase {
         return run.nemesis().leader().filter(core::contains);
     }
 
-    /** Restarts the clients and directs them to the core, which must serve them. */
+    /** Checks that the core serves writes and reads. */
     private void requireService() {
         OutcomeCounts answers = run.workload().ledger().outcomes();
         long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
@@ -207,7 +207,7 @@ final class LivenessPhase {
                 () -> answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) >= writes
                         && answers.of(OutcomeCounts.Kind.READ) >= reads,
                 boundNanos);
-        require("L2", served, "the core has a leader and does not serve");
+        require("L2", served, "the core has a leader but serves no requests");
     }
 
     /** Checks that these servers converge on the same applied index and state. */
@@ -215,7 +215,7 @@ final class LivenessPhase {
         run.clients().forEach(SimulatedClient::stop);
         boolean converged = run.advanceUntil(() -> haveAllApplied(all.get()), boundNanos);
         require("L3", converged, actor + " does not converge, " + describeProgress(all.get()));
-        require("L5", !run.tracker().committed().isJoint(), "a joint membership is not left");
+        require("L5", !run.tracker().committed().isJoint(), "the membership is still joint");
         Object state = null;
         for (SimulatedServer server : all.get()) {
             Optional<StateMachine> machine = server.machine();
@@ -225,7 +225,7 @@ final class LivenessPhase {
             require(
                     "L3",
                     state == null || state.equals(ownState),
-                    server + " holds " + ownState + " and another " + state);
+                    server + " holds " + ownState + ", but another server holds " + state);
             state = ownState;
         }
         run.clients().forEach(SimulatedClient::start);
@@ -279,12 +279,12 @@ final class LivenessPhase {
     }
 
     /**
-     * A clogged link can deliver a reply of a higher term long after the faults end, which rightly deposes the leader (thesis,
-     * section 3.3). The whole period then starts again with the next leader.
+     * Checks that the leader stays in place. A delayed reply with a higher term can arrive long after the faults end,
+     * and legitimately deposes the leader (dissertation, section 3.3). The check then restarts with the next leader.
      */
     private void requireStableAfterDelays() {
         while (true) {
-            SimulatedServer leader = leader().orElseThrow(() -> new Violation("L4", "the leader is gone"));
+            SimulatedServer leader = leader().orElseThrow(() -> new Violation("L4", "the core has no leader"));
             long term = leader.term();
             boolean changed = losesLeadership(leader);
             if (!changed || run.network().highestDelayedTerm() <= term) {
@@ -322,7 +322,7 @@ final class LivenessPhase {
                 () -> run.clients().stream().noneMatch(client -> client.hasPendingRequestOn(membersOf(all)));
         boolean completed = run.advanceUntil(allCompleted, boundNanos);
         if (!completed) {
-            run.workload().abandonPending(); // a session's answer may have to come from another server, which is gone
+            run.workload().abandonPending(); // a session may be waiting for a server that will not return
             completed = run.advanceUntil(allCompleted, boundNanos);
         }
         require("A1", completed, "a client request never completes");
@@ -333,8 +333,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Checks that a server that cannot receive does not depose the leader. The clients are idle, so its log stays up to
-     * date and is no reason to refuse it a vote.
+     * Checks that a server that cannot receive does not depose the leader. The clients are idle, so that server's log
+     * stays up to date, and the log comparison alone would not deny it a vote.
      */
     private void requireStableDespiteDisruption() {
         run.clients().forEach(SimulatedClient::stop);
@@ -377,7 +377,7 @@ final class LivenessPhase {
     }
 
     private void heal() {
-        run.world().log("recovery", () -> "for all");
+        run.world().log("recovery", () -> "all servers are restarted and reconnected");
         run.network().endFaults();
         run.clients().forEach(SimulatedClient::directToAll);
         supervisor.restartAll();

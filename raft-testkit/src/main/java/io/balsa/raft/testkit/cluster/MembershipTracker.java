@@ -27,8 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Tracks the membership with a view of all logs: the committed membership, and the later ones that may still take
- * effect.
+ * Tracks the committed membership, and the later ones that may still take effect, by watching the logs of all servers.
  */
 final class MembershipTracker {
 
@@ -188,7 +187,7 @@ final class MembershipTracker {
         return committed.tailMap(index, true).containsValue(membership);
     }
 
-    /** The membership that the committed entry at an index leaves in effect. */
+    /** The membership in effect at this committed index. */
     Membership committedAt(long index) {
         return committed.floorEntry(index).getValue();
     }
@@ -206,8 +205,8 @@ final class MembershipTracker {
     }
 
     /**
-     * Adds the memberships that arise as the leader automatically promotes, one by one, the voters that it demoted for
-     * a lost disk.
+     * Returns the memberships that can follow this one. The leader demotes a voter that lost its disk, and later
+     * promotes it again without a request, one server at a time.
      */
     private List<Membership> afterAutomaticPromotions(Membership membership) {
         List<Membership> all = new ArrayList<>(List.of(membership));

@@ -14,10 +14,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks that a cluster has regained its fault tolerance: once the faults have ended, the others serve without any minority of
- * the voters (L8), and clean health on all nodes means that this holds already (L9).
+ * Checks that a cluster has regained its fault tolerance. Once the faults have ended, it must serve requests with any
+ * minority of its voters stopped (L8). The same must hold as soon as no node reports a health problem (L9).
  *
- * <p>A run can stop only one minority. It keeps the servers that lost data, because their votes are the ones in doubt.
+ * <p>Each check can stop only one minority. It prefers to keep the servers that lost data running, because the cluster
+ * then depends on their restored votes.
  */
 final class MinorityChecks {
 
@@ -35,9 +36,7 @@ final class MinorityChecks {
         draws = Draws.stream(run.plan().seed(), "minority");
     }
 
-    /**
-     * Checks L9, in some runs. Call it right after the servers are brought back; they are all up again when it returns.
-     */
+    /** Checks L9 in some runs. Call it right after restarting the servers; they are all up again when it returns. */
     void checkOnCleanHealth() {
         if (draws.chance(0.4) && members().stream().noneMatch(integrity::cannotStart) && awaitCleanHealth()) {
             stopMinority("L9", Counter.MINORITIES_STOPPED_ON_HEALTH);
@@ -52,7 +51,10 @@ final class MinorityChecks {
         stopMinority("L8", Counter.MINORITIES_STOPPED);
     }
 
-    /** Health must stay clean for two heartbeats, because the leader's view of its followers is that old at most. */
+    /**
+     * Waits until no node has reported a problem for two heartbeats, the maximum age of a leader's view of its
+     * followers.
+     */
     private boolean awaitCleanHealth() {
         long heartbeatNanos = run.plan().config().heartbeatInterval().toNanos();
         int cleanPolls = 0;
@@ -95,12 +97,12 @@ final class MinorityChecks {
         stopped.forEach(supervisor::stopIndefinitely);
         run.clients().forEach(client -> client.directTo(running));
         if (!servesNewWrite(running)) {
-            throw new Violation(invariant, running + " do not serve without the minority " + stopped);
+            throw new Violation(invariant, running + " serve no writes without the minority " + stopped);
         }
         run.coverage().count(counter);
     }
 
-    /** The leader first, and those that lost data last. */
+    /** Shuffles the servers, then puts the leader first and those that lost data last. */
     private List<SimulatedServer> inOrderOfStopping(List<SimulatedServer> servers) {
         List<SimulatedServer> order = new ArrayList<>();
         servers.forEach(server -> order.add(draws.nextInt(order.size() + 1), server));
@@ -113,7 +115,7 @@ final class MinorityChecks {
         return run.tracker().possible().stream().anyMatch(membership -> membership.isVoter(server.id()));
     }
 
-    /** Counts as an operator would, by the membership alone. */
+    /** Counts voters as an operator would, without regard to lost data. */
     private boolean isQuorum(List<SimulatedServer> servers) {
         for (Membership membership : run.tracker().possible()) {
             if (!isMajority(servers, membership.voters())

@@ -133,8 +133,8 @@ final class Nemesis {
             case PAUSE -> victim.pause(scheduled.durationNanos());
             case STALL -> {
                 victim.stall(scheduled.durationNanos());
-                if (victim.leads()
-                        && faultDraws.nextBoolean()) { // so that it has a successor before its own entries are written
+                if (victim.leads() && faultDraws.nextBoolean()) {
+                    // The leader is then replaced before its own entries are written.
                     partitions.isolate(victim, scheduled.durationNanos() / 2);
                 } else if (!victim.leads() && faultDraws.chance(0.8)) {
                     leader().ifPresent(leader -> connectOnlyTo(victim, leader, scheduled.durationNanos(), faultDraws));
@@ -159,19 +159,20 @@ final class Nemesis {
     }
 
     /**
-     * Leaves a leader connected to one follower only, and stalls its disk. The next leader's overwrites then queue
-     * behind the stalled write.
+     * Connects a leader only to a follower whose disk is stalled. On that follower, the next leader's overwrites then
+     * queue behind the stalled write.
      */
     private void connectOnlyTo(SimulatedServer follower, SimulatedServer leader, long nanos, Draws faultDraws) {
         partitions.connectOnlyTo(follower, leader, nanos);
         world.in(SECOND / 100, () -> flood(leader, faultDraws)); // once the disk is busy
     }
 
+    /** Partitions and then pauses a leader, while its successors are deposed one after another. */
     private void pauseThroughSeveralTerms(SimulatedServer leader, long nanos) {
         boolean afterCommit = draws.chance(0.7);
         if (!afterCommit) {
-            servers.get(draws.nextInt(servers.size()))
-                    .stall(nanos); // that server then writes the entries of all these leaders in one batch
+            // The stalled server will write the entries of several leaders in one batch.
+            servers.get(draws.nextInt(servers.size())).stall(nanos);
         }
         isolate(leader, SECOND / 3);
         world.in(SECOND / 3, () -> {
@@ -184,8 +185,8 @@ final class Nemesis {
     }
 
     /**
-     * Takes out the next leader once a follower knows that the first entry of its term is committed. The leader after
-     * it then sends that commit index to the paused server, which has received only that entry.
+     * Partitions a new leader once a follower knows that the first entry of its term is committed. The next leader then
+     * sends that commit index to the paused server, which has received only that entry.
      */
     private void isolateAfterFirstCommit(SimulatedServer leader, long term, long oldCommitIndex, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
@@ -256,7 +257,7 @@ final class Nemesis {
         }
     }
 
-    /** A network that duplicates messages also does so at the worst moment. */
+    /** Redelivers snapshots at the moments that are most likely to expose a bug, if the plan allows it. */
     void onSent(Message message) {
         if (!ended
                 && (plan.networkProfile().duplication() > 0
@@ -272,7 +273,7 @@ final class Nemesis {
         return servers.get((int) id.value() - 1);
     }
 
-    /** Sometimes pauses a leader after its core admitted a lease read and before the query runs. */
+    /** Sometimes pauses a leader between accepting a lease read and running the query. */
     void onLeaseGranted(SimulatedServer leader) {
         if (!ended && plan.faults().contains(Fault.PAUSE) && leasePauses.chance(0.03)) {
             world.log("nemesis", () -> "pauses " + leader + " during a lease read");
@@ -288,15 +289,13 @@ final class Nemesis {
         }
         if (!ended && world.nowNanos() < isolateAfterCommitUntilNanos) {
             long untilNanos = isolateAfterCommitUntilNanos;
-            world.in(
-                    POLL_NANOS,
-                    () -> isolateAfterFirstCommit(
-                            leader, leader.term(), committed(leader), untilNanos)); // it knows by then
+            // The delay lets the node's status reflect the new term.
+            world.in(POLL_NANOS, () -> isolateAfterFirstCommit(leader, leader.term(), committed(leader), untilNanos));
             return;
         }
         if (!ended && world.nowNanos() < attackLeadersUntilNanos) {
             long delayNanos = draws.logUniform(SECOND / 10_000, SECOND / 5);
-            if (draws.chance(0.4)) { // so that its writes of several terms form one batch
+            if (draws.chance(0.4)) { // the stalled server will write several terms in one batch
                 servers.get(draws.nextInt(servers.size())).stall(draws.between(2 * SECOND, 5 * SECOND));
             }
             boolean crashes = draws.nextBoolean();
@@ -315,7 +314,7 @@ final class Nemesis {
         }
     }
 
-    /** Draws the number of a different server, if there is one. */
+    /** Draws the number of a server other than this one, unless the cluster has only one. */
     private int otherServer(SimulatedServer excluded, Draws faultDraws) {
         int drawn = 1 + faultDraws.nextInt(servers.size());
         return drawn == excluded.number() ? drawn % servers.size() + 1 : drawn;
@@ -329,7 +328,10 @@ final class Nemesis {
         }
     }
 
-    /** Whether this fault may hit this server: it must be up, and the plan and the cluster must tolerate the loss. */
+    /**
+     * Whether this fault may hit this server now. The server must be up, unless it is wiped, and the cluster must
+     * tolerate the loss.
+     */
     private boolean canTakeDown(Fault fault, SimulatedServer victim) {
         boolean wiped = fault == Fault.WIPE;
         boolean blockedOnDisk = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
@@ -345,13 +347,13 @@ final class Nemesis {
     private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws faultDraws) {
         supervisor.setNextOutage(victim, scheduled.durationNanos());
         if (!plan.isGentle() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
-            victim.diskFaults().failSnapshotReceipt(true); // the victim will be behind when it returns
+            victim.diskFaults().failSnapshotReceipt(true); // it may need a snapshot when it returns
         }
         switch (scheduled.fault()) {
             case CRASH -> supervisor.crash(victim, CrashModes.any(faultDraws));
             case RESTART -> supervisor.close(victim);
             case POWER_CUT -> {
-                victim.diskFaults().cutPowerAfterHardState(); // that write may be a long time away
+                victim.diskFaults().cutPowerAfterHardState(); // may never fire, so also arm another
                 switch (faultDraws.nextInt(5)) {
                     case 0 -> victim.diskFaults().cutPowerInHardState();
                     case 1 -> victim.diskFaults().cutPowerInLog();
@@ -366,7 +368,7 @@ final class Nemesis {
             }
             case BIT_ROT -> supervisor.flipBit(victim, faultDraws);
             case WIPE -> supervisor.wipe(victim, faultDraws.nextBoolean());
-            default -> throw new IllegalStateException(scheduled + " is not known");
+            default -> throw new IllegalStateException("unknown fault " + scheduled);
         }
     }
 }

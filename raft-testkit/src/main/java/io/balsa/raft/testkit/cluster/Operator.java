@@ -28,8 +28,8 @@ final class Operator {
     private record WaitingAction(AdminAction adminAction, long untilNanos) {}
 
     /**
-     * A fault that waits until a joint membership takes effect at the victim, or at a server that received it from the
-     * victim.
+     * A fault that waits for a joint membership to take effect: on the victim as leader or, if {@code atFollower} is
+     * set, on one of the victim's followers.
      */
     private record JointPhaseFault(int victim, boolean atFollower, long untilNanos, long delayNanos, Runnable action) {}
 
@@ -43,11 +43,10 @@ final class Operator {
     private final FollowUps followUps;
     private final List<WaitingAction> waiting = new ArrayList<>();
     private final List<JointPhaseFault> awaitingJoint = new ArrayList<>();
-    private Optional<AdminAction> lastIllegalAction = Optional.empty(); // the latest illegal action
+    private Optional<AdminAction> lastIllegalAction = Optional.empty();
     private final boolean isGentle;
     private boolean ended;
 
-    /** Creates an operator that is idle until it is started. */
     Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, MembershipTracker tracker) {
         this.world = world;
         this.nemesis = nemesis;
@@ -207,7 +206,10 @@ final class Operator {
         });
     }
 
-    /** In some replacements one voter is partitioned throughout, and returns to a leader that it has never heard of. */
+    /**
+     * During some replacements, partitions one voter until the added server leads. It then meets a leader that is not
+     * in its membership.
+     */
     private void partitionOneVoter(AdminAction adminAction, RaftStatus status, Membership target) {
         Draws draws = Draws.stream(adminAction.seed(), "absence");
         List<NodeId> joining = new ArrayList<>(target.voters());
@@ -232,7 +234,7 @@ final class Operator {
                                 adminAction, transfer, leader, leader.node().orElseThrow())));
     }
 
-    /** Brings back the servers that are about to join. */
+    /** Starts the stopped servers that belong to the requested membership. */
     private void startJoiningServers(AdminRequest request) {
         Optional<Membership> target = request.target();
         for (SimulatedServer server : servers) {
@@ -256,7 +258,7 @@ final class Operator {
         }
     }
 
-    /** Usually injects a fault during the joint phase, if the change has one. */
+    /** Schedules the faults that follow a request. If the change has a joint phase, they usually wait for it. */
     private void injectFaultAfter(AdminAction adminAction, SimulatedServer recipient, Draws draws) {
         Trigger trigger = adminAction.trigger();
         long delayNanos = draws.between(0, adminAction.maxFaultDelayNanos());

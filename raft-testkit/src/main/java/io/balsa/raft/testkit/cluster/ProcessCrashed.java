@@ -6,6 +6,6 @@ final class ProcessCrashed extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     ProcessCrashed() {
-        super("the process is gone", null, false, false);
+        super("the process has crashed", null, false, false);
     }
 }

@@ -66,7 +66,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         highestDelivered = new long[SimulatedNetwork.link(servers, servers) + 1];
     }
 
-    /** Connects the fault injectors and operators that react to events. */
+    /** Sets the fault injector and the operator, which react to events and are created later. */
     void connect(Nemesis runNemesis, Operator runOperator) {
         nemesis = runNemesis;
         operator = runOperator;
@@ -204,7 +204,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
                     coverage.count(Counter.LEADERS_ISOLATED);
                 }
             }
-            default -> world.log("network", () -> "a cut stops messages: " + cut.shape());
+            default -> world.log("network", () -> "a partition drops messages: " + cut.shape());
         }
     }
 

@@ -75,7 +75,7 @@ final class ServerDatabase {
         if (step == SimulatedDatabase.Step.COMMIT) {
             setup.observer().onTransaction(server);
             if (!draws.chance(0.05)) {
-                return; // most commits touch no disk, or every armed fault would hit the first
+                return; // otherwise the next commit would trigger every armed fault
             }
         }
         if (step != SimulatedDatabase.Step.COMMIT || draws.chance(0.2)) {

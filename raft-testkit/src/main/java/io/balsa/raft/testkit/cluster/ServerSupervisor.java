@@ -135,7 +135,7 @@ final class ServerSupervisor {
         onEnd.accept(server.number());
     }
 
-    /** Brings all servers back. */
+    /** Starts all servers that are down. */
     void restartAll() {
         keptDown.clear();
         servers.forEach(this::start);
@@ -158,7 +158,7 @@ final class ServerSupervisor {
     void onPowerCut() {
         for (SimulatedServer server : servers) {
             if (server.diskFaults().hasLostPower()) {
-                boolean isCounted = counters.isBetweenWrites(server.id()); // when the process is gone
+                boolean isCounted = counters.isBetweenWrites(server.id()); // the crash itself will count it
                 boolean betweenWrites = server.diskFaults().lostPowerBetweenWrites() && !isCounted;
                 coverage.count(Counter.CRASHES_BETWEEN_WRITES, betweenWrites ? 1 : 0);
                 losesPowerOnStart.set(server.number(), draws.chance(0.4));
@@ -167,11 +167,11 @@ final class ServerSupervisor {
         }
     }
 
-    /** Handles a node that stopped itself on a failure, as it should: it is restarted after a delay. */
+    /** Handles a node that stopped on a failure. It is restarted if an injected fault explains the failure. */
     void onFailed(SimulatedServer victim, Throwable cause) {
         if (!FailureCauses.isStorageFailure(cause) || !victim.diskFaults().hasInjectedError()) {
             violation = Optional.of(FailureCauses.violationIn(cause)
-                    .orElseGet(() -> new Violation("A1", victim + " has stopped by itself: " + cause, cause)));
+                    .orElseGet(() -> new Violation("A1", victim + " stopped unexpectedly: " + cause, cause)));
             return;
         }
         world.log(victim, () -> "stops: " + cause.getMessage());

@@ -16,7 +16,7 @@ import java.util.Optional;
 final class SimulatedClient {
 
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
-    // keeps the numbers of flood requests apart from those of steps
+    // Flood requests are numbered from here, so that they do not collide with regular steps.
     private static final long FLOOD_STEPS = 1_000_000_000L;
 
     private record PendingRequest(SimulatedServer server, RaftNode node) {
@@ -59,7 +59,7 @@ final class SimulatedClient {
         stopped = true;
     }
 
-    /** Enters the liveness phase: see {@link Decisions#FIRST_LIVENESS_STEP}. */
+    /** Renumbers the steps for the liveness phase; see {@link Decisions#FIRST_LIVENESS_STEP}. */
     void beginLivenessPhase() {
         steps = Decisions.FIRST_LIVENESS_STEP - 1;
     }

@@ -179,7 +179,7 @@ final class SimulatedServer extends SimulatedProcess {
         disk().rotWritten(ownDraws);
     }
 
-    /** The end of the last snapshot that it took or received. */
+    /** The last log position covered by its newest snapshot. */
     LogPosition newestSnapshot() {
         return newestSnapshot;
     }
@@ -188,7 +188,7 @@ final class SimulatedServer extends SimulatedProcess {
         newestSnapshot = snapshot.last();
     }
 
-    /** One of this running server's snapshots as a single message; empty if it is gone or corrupt. */
+    /** Reads a snapshot of this running server into a single message; empty if it is deleted or corrupt. */
     Optional<InstallSnapshot> snapshotFor(NodeId follower, LogPosition last) {
         try {
             return diskFaults()
@@ -228,7 +228,7 @@ final class SimulatedServer extends SimulatedProcess {
         return node().map(running -> running.status().term()).orElse(0L);
     }
 
-    /** Whether its process has paused since then. */
+    /** Whether its process has been paused at any point since this time. */
     boolean hasPausedSince(long nanos) {
         return pausedUntilNanos() > nanos;
     }
@@ -338,7 +338,7 @@ final class SimulatedServer extends SimulatedProcess {
         }
     }
 
-    /** Ends the process at once, and the machine with it if the mode says so. */
+    /** Kills the process. Unless the mode is {@code PROCESS_ONLY}, the machine crashes too. */
     void crash(SimulatedDisk.Crash mode) {
         kill();
         disk().crash(mode, draws);
@@ -364,14 +364,14 @@ final class SimulatedServer extends SimulatedProcess {
         }
     }
 
-    /** A node catches whatever its storage throws on close, but a power cut must still crash the machine. */
+    /** Rethrows a power cut that the node has caught, because it must still crash the machine. */
     private void requirePower() {
         if (diskFaults().hasLostPower()) {
             throw new SimulatedDisk.PowerCut(0);
         }
     }
 
-    /** Lets a sync take time. Sometimes other events run meanwhile, and only the log thread blocks. */
+    /** Sometimes blocks the log thread in a sync while other events run. */
     void simulateSyncDelay() {
         NodeRuntime current = node;
         boolean stalled = syncStallNanos > 0;
@@ -417,7 +417,7 @@ final class SimulatedServer extends SimulatedProcess {
         failed = false;
     }
 
-    /** Stalls the next disk access for the given time, or the next sync, during which other events run. */
+    /** Stalls the log thread for the given time, either before its next duty cycle or inside its next sync. */
     void stall(long nanos) {
         if (draws.nextBoolean()) {
             stallNanos = nanos;

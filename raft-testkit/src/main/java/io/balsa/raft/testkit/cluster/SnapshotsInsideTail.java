@@ -8,9 +8,12 @@ import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 
 /**
- * Arranges {@code commitIndex < snapshot index < acknowledged index} on a follower. Normal traffic almost never does, because the
- * request that carries the tail also carries the commit index. So the follower is restarted, which resets its commit index, and the
- * first message it receives is the leader's snapshot, which Raft lets a leader send at any time.
+ * Sends a follower a snapshot such that {@code commitIndex < snapshot index < acknowledged index}. The follower must
+ * keep the entries after the snapshot.
+ *
+ * <p>Normal traffic almost never produces this, because the request that carries those entries also carries the commit
+ * index. This class therefore restarts the follower, which resets its commit index, and delivers the leader's snapshot
+ * first. Raft allows a leader to send a snapshot at any time.
  */
 final class SnapshotsInsideTail {
 

@@ -25,9 +25,8 @@ final class TargetMembership {
         voters.addAll(from.voters());
         learners.addAll(from.learners());
         learners.removeAll(voters);
-        members.keySet()
-                .removeIf(id -> !voters.contains(id)
-                        && !learners.contains(id)); // drop the outgoing voters of a joint membership
+        // Drop the outgoing voters of a joint membership.
+        members.keySet().removeIf(id -> !voters.contains(id) && !learners.contains(id));
     }
 
     TargetMembership add(Member member, boolean voter) {

@@ -51,7 +51,7 @@ final class TraceWriter {
                         () -> "has the membership " + describe(change.membership()) + " from " + change.index()
                                 + " on");
             } else if (notice instanceof Notice.StoreLost lost) {
-                world.log(server, () -> "finds that " + lost.peer() + " has another store");
+                world.log(server, () -> "finds that " + lost.peer() + " has a new store id");
             }
         }
         SnapshotWork work = ready.snapshots();

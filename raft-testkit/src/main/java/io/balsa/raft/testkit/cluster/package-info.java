@@ -1,3 +1,10 @@
-/** Simulated runs of one cluster of nodes, with their clients, operator and faults. {@link io.balsa.raft.testkit.cluster.ClusterRun} is the entry point. Not exported. */
+/**
+ * Simulated runs of one cluster of nodes, with their clients, operator and faults.
+ * {@link io.balsa.raft.testkit.cluster.ClusterRun} is the entry point. Not exported.
+ *
+ * <p>The <i>plan</i> holds the settings drawn from a seed, and the <i>oracle</i> checks safety across all servers. A
+ * <i>store id</i> identifies one data directory, so a wiped server gets a new one. Codes such as L4 name the invariants
+ * listed in {@code docs/correctness.md}.
+ */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.cluster;

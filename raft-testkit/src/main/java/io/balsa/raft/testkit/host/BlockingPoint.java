@@ -4,14 +4,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks a simulated worker in the middle of a duty cycle while the simulation continues. It continues on another thread, because
- * the worker's thread-local state must stay its own. Only one thread runs at a time, so the run stays deterministic.
+ * Blocks a simulated worker in the middle of a duty cycle. The simulation continues on another thread, so that it does
+ * not share the worker's thread-local state. Only one thread runs at a time, so the run stays deterministic.
  */
 final class BlockingPoint {
 
     private @Nullable Runnable armed;
 
-    /** The next worker to get here waits until the action is over. The action must not crash that worker's host. */
+    /**
+     * Blocks the next worker that reaches this point while the action runs. The action must not crash that worker's
+     * host.
+     */
     CompletableFuture<Void> blockDuring(Runnable action) {
         return CompletableFuture.runAsync(action, task -> armed = task);
     }

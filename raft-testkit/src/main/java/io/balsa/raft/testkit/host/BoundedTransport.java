@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The transport of one simulated host process. While its bandwidth is limited, frames wait in a bounded queue for each peer and lane,
- * and leave in the order of the lanes' priority. Snapshot chunks have a stream of their own, as in the HTTP transport.
+ * The transport of one simulated host process. While its bandwidth is limited, frames wait in a bounded queue for each
+ * peer and lane, and leave in the order of the lanes' priority. Snapshot chunks have a stream of their own, as in the
+ * HTTP transport.
  *
  * <p>Like the segments of the log, the queues are scaled down, so that a few kilobytes congest a link.
  */
@@ -25,10 +26,12 @@ final class BoundedTransport implements Transport {
     /** A host holds entries back once this much is queued for a peer. */
     static final int CONGESTED_BYTES = 4 << 10;
 
-    /** How many bytes a queued byte stands for: a host's threshold is 1 MiB. */
+    /**
+     * Multiplies the reported queue sizes, so that {@link #CONGESTED_BYTES} reaches a host's real threshold of 1 MiB.
+     */
     private static final int SCALE = (1 << 20) / CONGESTED_BYTES;
 
-    /** A host's bundles are half as large, which keeps them below the threshold. */
+    /** A host limits its bundles to half of this size, so one bundle alone does not congest a link. */
     private static final int MAX_URGENT_FRAME_BYTES = 4 << 10;
 
     private static final int MAX_QUEUE_BYTES = 64 << 10;
@@ -103,7 +106,7 @@ final class BoundedTransport implements Transport {
         private long bytes;
     }
 
-    /** Carries one frame at a time. The network drops what leaves after the process has ended. */
+    /** Sends one frame at a time. The network drops frames that are sent after the process has ended. */
     private final class Stream {
 
         private final NodeId to;

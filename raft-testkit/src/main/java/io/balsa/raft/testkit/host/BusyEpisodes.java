@@ -51,7 +51,10 @@ final class BusyEpisodes {
                 () -> HostCluster.hasSucceeded(request));
     }
 
-    /** One group writes many segments. The others are served (G3), and their old entries must not pin the log (G5). */
+    /**
+     * One group fills many log segments. The other groups must be served (G3), and their old entries must not prevent
+     * the deletion of segments (G5).
+     */
     void overloadGroup() {
         SimulatedGroup hot = cluster.pick(cluster.groups);
         SimulatedReplica leader = hot.awaitLeader(hot.hosts);
@@ -67,7 +70,9 @@ final class BusyEpisodes {
         cluster.advance(ELECTION_TIMEOUT);
     }
 
-    /** A burst wakes all groups, and their messages wait longer than an election timeout. No leader may be deposed (L4). */
+    /**
+     * A burst wakes all groups, and their messages wait longer than an election timeout. No leader may be deposed (L4).
+     */
     void overloadHosts() {
         List<SimulatedReplica> leaders = cluster.groups.stream()
                 .map(group -> group.awaitLeader(group.hosts))
@@ -105,7 +110,10 @@ final class BusyEpisodes {
         writeToAll(30);
     }
 
-    /** The peers restore the corrupt entries. A group without peers would keep the store from opening. */
+    /**
+     * Flips a bit in a host's log, which its peers must repair. Skipped if a group has no majority without that host,
+     * because a store with an unrepairable group does not open.
+     */
     void corruptLog() {
         writeToAll(8);
         cluster.settle();
@@ -124,7 +132,7 @@ final class BusyEpisodes {
         }
     }
 
-    /** Requests and faults at random, with gaps in which groups begin to quiesce. */
+    /** Mixes random requests and faults, with gaps in which groups begin to quiesce. */
     void injectFaults() {
         cluster.links.degrade(draws.nextInt(3) * 0.08, draws.nextInt(2) * 0.05, draws.nextInt(2) * 0.1);
         double faultRate = draws.logUniform(5, 40) / 100.0;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** The application behind one {@link HostClient}. It reports every outcome to its group's history. */
 final class CheckedClient {
 
-    /** An acknowledged command, and what a read that follows it must see. */
+    /** The index of an acknowledged command, and the state that a later read must include. */
     private record Written(long index, CounterHistory.Start state) {}
 
     private final HostCluster cluster;
@@ -60,7 +60,10 @@ final class CheckedClient {
         return track("a read of " + group, result);
     }
 
-    /** A local read at the index of this client's last command must include that command, or fail if a restore has undone it (R5). */
+    /**
+     * Reads locally at the index of this client's last command. The read must include that command, or fail if a
+     * restore has undone it (R5).
+     */
     CompletableFuture<?> readOwnWrite(SimulatedGroup group) {
         Written written = lastWritten.getOrDefault(group.id, new Written(0, new CounterHistory.Start(0, 0)));
         CompletableFuture<byte[]> result = client.read(group.id, ReadPolicy.LOCAL, written.index);
@@ -68,7 +71,7 @@ final class CheckedClient {
             long survivingCount = group.history.survivingCount(written.state);
             boolean isUndone = survivingCount < written.state.count();
             if (isUndone ? client.bindsIndexesToHistory() : count < survivingCount) {
-                cluster.fail(group, new Violation("R5", this + " read " + count + " without its " + written));
+                cluster.fail(group, new Violation("R5", this + " read " + count + ", which misses its " + written));
             }
         });
         return track("a read of " + group + " at " + written.index, result);

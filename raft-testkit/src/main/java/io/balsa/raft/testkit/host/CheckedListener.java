@@ -30,7 +30,7 @@ final class CheckedListener implements LeadershipListener {
         require(!removed, "gains term " + term + " after its removal");
         require(heldTerm == NONE, "gains term " + term + " before it has lost term " + heldTerm);
         require(term > lastGainedTerm, "gains term " + term + " after term " + lastGainedTerm);
-        require(term == leadingTerm(), "gains term " + term + ", which its replica does not lead");
+        require(term == leadingTerm(), "gains term " + term + ", in which its replica is not the leader");
         heldTerm = term;
         lastGainedTerm = term;
     }
@@ -57,12 +57,12 @@ final class CheckedListener implements LeadershipListener {
         removed = true;
     }
 
-    /** Whether its last call matches the replica's role. A crash ends all calls. */
+    /** Whether the last callback matches the replica's role. Always true after a crash, which ends the callbacks. */
     boolean isCurrent() {
         return hasCrashed() || heldTerm == (removed || !replica.isRunning() ? NONE : leadingTerm());
     }
 
-    /** Whether it can receive no further call. */
+    /** Whether no further callback can arrive. */
     boolean isFinished() {
         return hasCrashed() || (heldTerm == NONE && (removed || !replica.isRunning()));
     }

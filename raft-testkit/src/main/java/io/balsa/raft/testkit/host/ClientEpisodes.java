@@ -33,7 +33,10 @@ final class ClientEpisodes {
                 new Episode("restore", () -> new RestoreEpisode(cluster).run()));
     }
 
-    /** Jobs die with unacknowledged results, until they have exceeded a session quota. Living clients must still be served (L2). */
+    /**
+     * Kills short-lived clients (jobs) before they acknowledge their results, until they exceed a session quota. The
+     * remaining clients must still be served (L2).
+     */
     private void killClients() {
         SimulatedGroup group = cluster.pick(cluster.groups);
         SessionLimits limits = SimulatedGroup.SESSION_LIMITS;
@@ -44,7 +47,7 @@ final class ClientEpisodes {
         int jobs = Math.min(limits.maxSessions(), limits.maxUnacknowledgedInAll() / burst) + 2;
         int served = 0;
         for (int job = 0; job < jobs; job++) {
-            var unused = survivor.write(group); // a retry of it may find its session evicted
+            var unused = survivor.write(group); // its session may be evicted before a retry
             served += runJob(group, burst);
             if (draws.chance(0.1)) {
                 SimulatedHost host = cluster.pick(group.hosts);
@@ -76,7 +79,10 @@ final class ClientEpisodes {
         return (int) results.stream().filter(HostCluster::hasSucceeded).count();
     }
 
-    /** The leader's machine stops replying. Clients must find the new leader, however soon they give up on a request (L2). */
+    /**
+     * The leader's machine stops replying. Clients must find the new leader even if their request timeouts are short
+     * (L2).
+     */
     private void silenceHost() {
         SimulatedGroup group = cluster.groups.get(0); // it survives the loss of any host
         long timeoutNanos = draws.logUniform(ELECTION_TIMEOUT / 2, 2 * ELECTION_TIMEOUT);

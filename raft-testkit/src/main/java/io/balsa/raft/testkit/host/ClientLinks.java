@@ -36,7 +36,7 @@ final class ClientLinks {
         return Math.max(0, lastLateNanos - cluster.world.nowNanos());
     }
 
-    /** Whether the host neither replies nor refuses. Most crashes take the machine down too. */
+    /** Whether requests to this host time out instead of being refused. Most crashes take the whole machine down. */
     boolean isSilent(SimulatedHost host) {
         return cut.get(host.number)
                 || (!host.isUp()
@@ -49,7 +49,7 @@ final class ClientLinks {
         return draws.chance(faultRate);
     }
 
-    /** Draws how long a request travels. A late one arrives after its sender has retried. */
+    /** Draws the latency of a request. A delayed request may arrive after its sender has retried. */
     long delayNanos() {
         if (!fails()) {
             return draws.between(20_000, LATENCY_NANOS);

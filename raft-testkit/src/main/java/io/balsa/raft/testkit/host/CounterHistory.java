@@ -18,7 +18,9 @@ final class CounterHistory {
     /** The id shared by commands with identical bytes, which only their session can distinguish. */
     static final long ANONYMOUS = 0;
 
-    /** What had happened when an operation began: the highest count that a client had seen, and the number of restores. */
+    /**
+     * The state at the start of an operation: the highest count that any client had seen, and the number of restores.
+     */
     record Start(long count, int restores) {}
 
     private final Map<Long, Long> countByCommand = new HashMap<>();
@@ -66,7 +68,8 @@ final class CounterHistory {
         if (!matchesCommand) {
             throw new Violation(
                     "R6",
-                    "command " + command + " is acknowledged with the result " + count + ", which is not its own");
+                    "command " + command + " is acknowledged with the result " + count
+                            + ", which belongs to another command");
         }
         observe("command " + command, count, survivingCount(start) + 1);
     }
@@ -91,7 +94,7 @@ final class CounterHistory {
         observe("a read", count, survivingCount(start));
     }
 
-    /** The group continues from a backup with this count; 0 is a new bootstrap. Later commands are lost. */
+    /** Records a restore from a backup with this count, or a new bootstrap if it is 0. Later commands are lost. */
     void onRestored(long count) {
         countByCommand.values().removeIf(later -> later > count);
         anonymousCounts.removeIf(later -> later > count);
@@ -100,7 +103,7 @@ final class CounterHistory {
         highestObserved = count;
     }
 
-    /** The part of the start's count that no restore has undone. */
+    /** Returns the start's count, lowered to the count of any backup that was restored since. */
     long survivingCount(Start start) {
         return restoredCounts.stream().skip(start.restores).reduce(start.count, Math::min);
     }

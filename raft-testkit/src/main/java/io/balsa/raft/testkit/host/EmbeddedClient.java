@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An application that uses a {@link RaftSession} for each group over a channel of its own, without {@code raft-remote}. */
+/** An application that uses a {@link RaftSession} for each group over its own channel, without {@code raft-remote}. */
 final class EmbeddedClient implements HostClient {
 
     private static final long RETRY_NANOS = ELECTION_TIMEOUT / 10;
@@ -28,7 +28,7 @@ final class EmbeddedClient implements HostClient {
     private final HostCluster cluster;
     private final long timeoutNanos;
     private final Map<Integer, CompletableFuture<RaftSession>> sessions = new HashMap<>();
-    private final Map<Integer, Integer> targets = new HashMap<>(); // by group, a position among the hosts
+    private final Map<Integer, Integer> targets = new HashMap<>(); // by group: the index of the host to try next
     private long deadlineNanos; // of the latest command
     private boolean killed;
 
@@ -87,7 +87,7 @@ final class EmbeddedClient implements HostClient {
                                 .array()));
     }
 
-    /** One attempt. After a failure, the next goes to the leader if that is known, or else to the next host. */
+    /** Makes one attempt. After a failure, the next attempt goes to the leader if known, or else to the next host. */
     private CompletableFuture<byte[]> call(int group, Function<SimulatedReplica, CompletableFuture<byte[]>> request) {
         int target = targets.getOrDefault(group, 0);
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
@@ -132,7 +132,7 @@ final class EmbeddedClient implements HostClient {
         return new ProposalRefusedException(ProposalRefusedException.Reason.TIMED_OUT, error);
     }
 
-    /** Unlike a dependent stage, this does not wrap the failure. */
+    /** Completes the future without wrapping the failure in a {@code CompletionException}. */
     private static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
         if (failure == null) {
             future.complete(value);

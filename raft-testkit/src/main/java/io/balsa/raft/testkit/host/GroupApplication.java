@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The kind of state machine that one group runs on all its hosts, and the checks that outlive a replica's incarnation. */
+/** The kind of state machine that a group runs on all its hosts, and the checks that span restarts of its replicas. */
 final class GroupApplication {
 
     /** More application levels than a run can activate. */
     static final SupportedLevels LEVELS = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 1000);
 
-    /** A host sends larger snapshots only in a transfer slot. */
+    /** A host limits how many snapshots above this size it sends concurrently. */
     static final int SMALL_SNAPSHOT_BYTES = 32 << 10;
 
     private final HostCluster cluster;
@@ -44,7 +44,7 @@ final class GroupApplication {
                 traits.add(trait);
             }
         }
-        // At a throttled rate, a few large snapshots would outlast every deadline.
+        // No large snapshots if their rate is limited: sending them would exceed every deadline.
         boolean large = cluster.plan.config().snapshots().bytesPerSecond() == 0 && draws.chance(0.2);
         padding = new byte[large ? SMALL_SNAPSHOT_BYTES + 1000 : has(Trait.FILE_SNAPSHOTS) ? 3200 : 0];
         for (int i = 0; i < padding.length; i++) {
@@ -63,7 +63,7 @@ final class GroupApplication {
 
     // --- databases ---
 
-    /** Some replica has applied this entry, of any kind. */
+    /** Called when any replica has applied an entry of any kind. */
     void onApplied(EntryRun run, long index, byte[] result) {
         if (index == 1 && has(Trait.DURABLE) && !group.oracle.equals(replayedHistory)) {
             replay = new FullReplay(cluster.plan.config());
@@ -75,7 +75,10 @@ final class GroupApplication {
         }
     }
 
-    /** Compares a database with a full replay (P2). A history that began with a backup has no log to replay. */
+    /**
+     * Compares a database with a replay of the whole log (P2). Skipped after a restore, because the log is then
+     * incomplete.
+     */
     void checkDatabase(NodeId host, Map<Long, byte[]> records, long dataIndex) {
         if (replay != null && group.oracle.equals(replayedHistory)) {
             replay.check(host, records, dataIndex);

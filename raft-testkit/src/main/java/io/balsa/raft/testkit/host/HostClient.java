@@ -7,7 +7,9 @@ import java.util.concurrent.CompletableFuture;
 /** A client process of simulated hosts, which finds the leaders and proposes through sessions. */
 interface HostClient {
 
-    /** Starts clients. The testkit cannot depend on {@code raft-remote}, so that module's tests supply the remote ones. */
+    /**
+     * Starts clients. The testkit cannot depend on {@code raft-remote}, so that module's tests supply the remote ones.
+     */
     @FunctionalInterface
     interface Factory {
 
@@ -20,9 +22,14 @@ interface HostClient {
     /** Returns the group's count, as eight bytes. */
     CompletableFuture<byte[]> read(int group, ReadPolicy policy, long minIndex);
 
-    /** Whether it refuses a read at an index that it got before a restore. An embedded client passes a bare number to the node. */
+    /**
+     * Whether the client refuses to read at an index that it obtained before a restore. An embedded client cannot,
+     * because it passes only the number to the node.
+     */
     boolean bindsIndexesToHistory();
 
-    /** Ends the process without ending its sessions. Requests that were sent may still arrive, but no future completes. */
+    /**
+     * Ends the process without ending its sessions. Requests that were sent may still arrive, but no future completes.
+     */
     void kill();
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The session clients of a {@link HostRun}. A few regular ones outlive the episodes and take part in their traffic. */
+/** The session clients of a {@link HostRun}. A few long-lived ones add traffic to the episodes. */
 final class HostClients {
 
     /** Outlasts a failover, and leaves time for another request within {@link HostCluster#MAX_WAIT}. */
@@ -50,7 +50,10 @@ final class HostClients {
         return client;
     }
 
-    /** Draws whether the regulars take part in the next episode. Without them, it shows that groups recover unaided. */
+    /**
+     * Draws whether the long-lived clients take part in the next episode. Episodes without them show that groups
+     * recover without traffic.
+     */
     void beginEpisode() {
         if (draws.nextBoolean()) {
             trafficProbability = draws.logUniform(20, 100) / 100.0;
@@ -62,14 +65,17 @@ final class HostClients {
         trafficProbability = 0;
     }
 
-    /** An episode has sent a request to this group. Only then may a regular add one, so that idle groups stay idle. */
+    /**
+     * Called when an episode sends a request to this group. Clients add requests only then, so that idle groups stay
+     * idle.
+     */
     void onTraffic(SimulatedGroup group) {
         if (trafficProbability > 0 && draws.chance(trafficProbability)) {
             request(group);
         }
     }
 
-    /** A regular sends a request. It may cancel it, or die before the reply. */
+    /** Sends a request from a long-lived client, which may cancel it or die before the reply. */
     void request(SimulatedGroup group) {
         longLivedClients.removeIf(CheckedClient::isKilled);
         int number = draws.nextInt(LONG_LIVED_CLIENTS);
@@ -93,7 +99,7 @@ final class HostClients {
         }
     }
 
-    /** Every request of a living client must end, by its deadline at the latest (L2). */
+    /** Checks that every request of a running client completes by its deadline (L2). */
     void awaitResults() {
         cluster.await(
                 "L2",
@@ -102,7 +108,9 @@ final class HostClients {
                 () -> all.stream().allMatch(CheckedClient::isIdle));
     }
 
-    /** Makes all requests at once, and repeats each until it succeeds. That is certain only once the links stop losing them. */
+    /**
+     * Stops the random faults on the clients' links, sends all requests at once, and retries each until it succeeds.
+     */
     void retryUntilDone(String invariant, String situation, List<RetriedRequest> requests) {
         cluster.clientLinks.degrade(0);
         List<CompletableFuture<?>> results = new ArrayList<>();

@@ -25,7 +25,7 @@ final class HostCluster {
     /** The election timeout of every plan, in nanoseconds. */
     static final long ELECTION_TIMEOUT = 1_000_000_000L;
 
-    /** Allows for repeated split votes. */
+    /** The longest wait for progress, in nanoseconds. It allows for repeated split votes. */
     static final long MAX_WAIT = 20 * ELECTION_TIMEOUT;
 
     final Plan plan;
@@ -51,7 +51,7 @@ final class HostCluster {
         for (int number = 1; number <= size; number++) {
             hosts.add(new SimulatedHost(this, number));
         }
-        // From 1, because the network decodes group 0 as a standalone node's.
+        // Group ids start at 1, because the network treats group 0 as the traffic of a standalone node.
         for (int id = 1, count = 2 + draws.nextInt(4); id <= count; id++) {
             List<SimulatedHost> voters = new ArrayList<>(hosts);
             for (int voterCount = id == 1 ? 3 : pick(List.of(1, 3, 3, 3, size)); voters.size() > voterCount; ) {
@@ -80,7 +80,10 @@ final class HostCluster {
         return choices.get(draws.nextInt(choices.size()));
     }
 
-    /** Records a failure inside a host, which would otherwise treat it as its own. The current step then throws it. */
+    /**
+     * Records a failure for the run to throw after the current event. If it were thrown inside a host, the host would
+     * catch it.
+     */
     void fail(Object where, Throwable cause) {
         if (violation == null) {
             violation = FailureCauses.asViolation(where, cause);

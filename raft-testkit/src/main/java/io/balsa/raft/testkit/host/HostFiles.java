@@ -37,7 +37,7 @@ final class HostFiles {
         flip(disk, host.cluster.pick(segments()), size -> draws.logUniform(512, 511 + size) - 512);
     }
 
-    /** Zeroes a written sector of the log, mostly the last. Call it after a clean shutdown. */
+    /** Zeroes a written sector of the log, usually the last. Call it after a clean shutdown. */
     void loseLogSector() {
         expectLogLoss();
         List<String> written = segments().stream()
@@ -74,7 +74,7 @@ final class HostFiles {
                 .forEach(group -> group.oracle.onCorrupted(host.member.id()));
     }
 
-    /** Flips a bit of a group's newest snapshot, also while the host runs. */
+    /** Flips a bit of a group's newest snapshot. The host may be running. */
     void flipSnapshotBit(SimulatedGroup group) {
         group.oracle.onCorrupted(host.member.id());
         Disk directory = disk.directory("group-" + group.id);
@@ -97,7 +97,7 @@ final class HostFiles {
         return list(disk, ".seg");
     }
 
-    /** Oldest first. */
+    /** Lists the files with this suffix, oldest first. */
     private static List<String> list(Disk directory, String suffix) {
         try {
             return directory.list().stream()

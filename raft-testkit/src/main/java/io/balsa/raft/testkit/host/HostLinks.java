@@ -10,12 +10,14 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Decides what happens to the frames between simulated hosts. Bundles are opaque, so a fault hits all groups in one. */
+/**
+ * Decides what happens to the frames between simulated hosts. Bundles are opaque, so a fault hits all groups in one.
+ */
 final class HostLinks implements Fates {
 
     private static final long LONGEST_DELAY_NANOS = 3 * HostCluster.ELECTION_TIMEOUT;
 
-    /** Frames that this host sends until then are delayed by so much. */
+    /** Delays the frames that this host sends before {@code untilNanos}. */
     private record Hold(int host, long untilNanos, long delayNanos) {
         static final Hold NONE = new Hold(0, 0, 0);
     }
@@ -61,7 +63,10 @@ final class HostLinks implements Fates {
         return rate == null ? 0 : recordArrival(bytes * 1_000_000_000L / rate);
     }
 
-    /** What the host sends during the next {@code sendingNanos} arrives in order, from {@code lateNanos} after that time. */
+    /**
+     * Holds back the frames that the host sends in the next {@code sendingNanos}. They arrive in order, starting
+     * {@code lateNanos} after that period.
+     */
     void hold(SimulatedHost from, long sendingNanos, long lateNanos) {
         world.log(from, () -> "sends frames that take " + (sendingNanos + lateNanos) / 1e9 + " s");
         hold = new Hold(from.number, world.nowNanos() + sendingNanos, sendingNanos + lateNanos);
@@ -94,7 +99,7 @@ final class HostLinks implements Fates {
                 draws.chance(repetition) ? lateDelayNanos() : -1);
     }
 
-    /** Draws the delay of something that arrives late. */
+    /** Draws the delay of a late frame or failure report. */
     long lateDelayNanos() {
         return recordArrival(draws.logUniform(NetworkProfile.LATE_NANOS + 1, LONGEST_DELAY_NANOS));
     }

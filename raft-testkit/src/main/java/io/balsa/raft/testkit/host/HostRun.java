@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups quiescent. Of the
- * seed's {@link Plan} it uses the node settings and the clock drift.
+ * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups
+ * quiescent. It takes only the node settings and the clock drift from the seed's {@link Plan}.
  */
 public final class HostRun {
 
@@ -86,7 +86,10 @@ public final class HostRun {
         cluster.world.log("episode", () -> episode);
     }
 
-    /** Ends an episode. With this probability it tries a closing rule: only one, because trying it changes the state. */
+    /**
+     * Ends an episode. With the given probability it first runs one of the {@link MinorityCheck} checks; only one can
+     * run, because each changes the state.
+     */
     private void recover(double probability) {
         if (cluster.draws.chance(probability)) {
             MinorityCheck check = new MinorityCheck(cluster);

@@ -24,7 +24,10 @@ final class IdleEpisodes {
         config = cluster.plan.config();
     }
 
-    /** Quiescent groups send nothing (G2), and waking one after its timeouts would have expired costs no election (L4). */
+    /**
+     * Quiescent groups must send nothing (G2). Waking one must not cause an election, even after more than an election
+     * timeout (L4).
+     */
     void stayIdle() {
         // A compaction that failed earlier is retried within ten timeouts, and wakes its group.
         if (!isSilentFor(draws.chance(0.2) ? 12 * ELECTION_TIMEOUT : 3 * ELECTION_TIMEOUT)) {
@@ -121,7 +124,7 @@ final class IdleEpisodes {
         }
     }
 
-    /** The host keeps beating, and the first beats that list the replica may be lost. */
+    /** One replica fails while its host keeps sending beats. The first beats that report the failure may be lost. */
     void failReplica() {
         SimulatedGroup group = cluster.pick(cluster.groups);
         SimulatedReplica victim =
@@ -170,7 +173,7 @@ final class IdleEpisodes {
                 .toList();
     }
 
-    /** Then the old leader, if it still runs, must not serve a stale read. */
+    /** Waits for new leaders and writes to them. The old leader, if it still runs, must not serve a stale read. */
     private void awaitFailover(SimulatedHost victim, List<SimulatedGroup> led) {
         for (SimulatedGroup group : led) {
             group.awaitLeader(group.without(victim));

@@ -22,7 +22,10 @@ final class LeaderEpisodes {
         draws = cluster.draws;
     }
 
-    /** The successor inherits commands that it has not applied. Its listeners must wait for them (E1). */
+    /**
+     * A new leader has commands of an earlier term that it has not applied. Its listeners must not be called before it
+     * applies them (E1).
+     */
     void inheritCommands() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         group.replicasOn(group.hosts).forEach(SimulatedReplica::replaceListener);
@@ -44,8 +47,9 @@ final class LeaderEpisodes {
     }
 
     /**
-     * A leader appends an activation and is partitioned, and its successor overwrites the entry. The request must fail, no replica
-     * may count that level as active or pending, and a repeated request must succeed (F3).
+     * A leader appends an entry that activates a level and is partitioned, and its successor overwrites the entry. The
+     * request must fail, no replica may count that level as active or pending, and a repeated request must succeed
+     * (F3).
      */
     void overwriteActivation() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
@@ -80,7 +84,9 @@ final class LeaderEpisodes {
         requireActive(group, target);
     }
 
-    /** In a large group, one follower may still receive the entry. It then survives only if that follower is elected. */
+    /**
+     * In a large group, one follower may still receive the entry. It then survives only if that follower is elected.
+     */
     private void isolate(SimulatedGroup group, SimulatedHost leader) {
         SimulatedHost spared = group.hosts.size() == 5 ? cluster.pick(group.hosts) : leader;
         for (SimulatedHost peer : cluster.hosts) {

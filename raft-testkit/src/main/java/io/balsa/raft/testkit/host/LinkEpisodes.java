@@ -20,7 +20,10 @@ final class LinkEpisodes {
         draws = cluster.draws;
     }
 
-    /** One group sends what its leader's links need several seconds for. The host's other groups must not wait for that (G3). */
+    /**
+     * One group queues several seconds of traffic on its leader's links. The host's other groups must not wait behind
+     * it (G3).
+     */
     void congest() {
         SimulatedGroup hot = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost host = hot.awaitLeader(hot.hosts).host;
@@ -47,8 +50,9 @@ final class LinkEpisodes {
     }
 
     /**
-     * What a leader's host sends while a group wakes and quiesces arrives after the host or the replica has failed, and perhaps
-     * restarted. So do the reports of that failure. The group must still get a leader without client traffic (G1).
+     * Delays a host's frames while a group wakes and quiesces again, and then fails the host or its replica. The frames
+     * and the reports of the failure arrive afterwards, possibly after a restart. The group must still elect a leader
+     * without client traffic (G1).
      */
     void delaySignals() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);

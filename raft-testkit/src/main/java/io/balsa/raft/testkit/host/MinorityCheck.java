@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The closing rules of a {@link HostRun}: once faults end, every group still serves a new client after any minority of its hosts
- * stops (L8), and clean health on all hosts means that this holds already (L9). Both leave the minority stopped.
+ * Checks that the groups of a {@link HostRun} have regained their fault tolerance. Once the faults have ended, every
+ * group must serve a new client with any minority of its hosts stopped (L8). The same must hold as soon as no host
+ * reports a health problem (L9). Both checks leave the minority stopped.
  */
 final class MinorityCheck {
 
@@ -26,7 +27,10 @@ final class MinorityCheck {
         cluster.coverage.count(HostCounter.MINORITY_STOPS);
     }
 
-    /** Ends the faults, and checks L9 after the very event that makes health clean. Returns false if none does. */
+    /**
+     * Ends the faults, and checks L9 right after the event that clears the last health problem. Returns false if the
+     * problems do not clear.
+     */
     boolean checkOnceHealthy() {
         cluster.endFaults();
         if (!cluster.advanceUntil(MAX_WAIT, this::isHealthClean)) {
@@ -57,8 +61,9 @@ final class MinorityCheck {
     }
 
     /**
-     * Only one minority can be tried, because the elections that follow may repair what was wrong. So this takes one that a group
-     * would not survive according to its disks, or else a largest one that includes a leader.
+     * Chooses the minority to stop. Only one can be tried, because the elections that follow may repair the defect. It
+     * prefers a minority without which the stored state allows no election, and otherwise takes a largest one that
+     * includes a leader.
      */
     private List<SimulatedHost> chooseVictims() {
         List<List<SimulatedHost>> fatal = new ArrayList<>();

@@ -5,7 +5,10 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 
-/** One group's database on a simulated host, across incarnations: injects its faults and reports its contents to the oracles. */
+/**
+ * One group's database on a simulated host, across incarnations: injects its faults and reports its contents to the
+ * oracles.
+ */
 final class ReplicaDatabase {
 
     final SimulatedDatabase contents;
@@ -38,7 +41,7 @@ final class ReplicaDatabase {
         if (step == SimulatedDatabase.Step.COMMIT) {
             group.oracle.onTransaction(host.member.id());
             if (!draws.chance(0.1)) {
-                return; // most commits touch no disk, or every armed fault would hit the first
+                return; // otherwise the next commit would trigger every armed fault
             }
         }
         check();

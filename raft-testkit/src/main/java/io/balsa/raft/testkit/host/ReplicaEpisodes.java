@@ -25,7 +25,10 @@ final class ReplicaEpisodes {
         draws = cluster.draws;
     }
 
-    /** Frames from and to the old replica arrive again after its deletion, and after its successor has joined (G4). */
+    /**
+     * Deletes a replica and joins a new one on the same host. Duplicates of the old replica's frames arrive after both
+     * steps (G4).
+     */
     void deleteAndRejoin() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost host = cluster.pick(group.hosts);
@@ -61,18 +64,21 @@ final class ReplicaEpisodes {
     private void requireDeletionRefused(SimulatedGroup group, SimulatedHost host) {
         if (cluster.awaitResult(
                 "a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
-            throw new Violation("G4", host + " deleted a replica that " + group + " counts on");
+            throw new Violation("G4", host + " deleted a replica that is still a member of " + group);
         }
     }
 
-    /** In half of the cases the host is down meanwhile, and returns with an obsolete replica. */
+    /**
+     * Removes the host from the group. In half of the cases it is down at the time, and returns with an obsolete
+     * replica.
+     */
     private void remove(SimulatedGroup group, SimulatedHost host) {
         MembershipChange removal = MembershipChange.begin().remove(host.member.id());
         boolean missesRemoval = draws.nextBoolean();
         if (missesRemoval && draws.nextBoolean()) {
             MembershipChange demotion = MembershipChange.begin().demote(host.member.id());
             group.retryUntilDone(group.hosts, leader -> leader.node.membership().ensure(demotion));
-            cluster.advance(ELECTION_TIMEOUT / 2); // a learner does not campaign, so it must ask
+            cluster.advance(ELECTION_TIMEOUT / 2); // a learner never campaigns, so it must ask whether it was removed
         }
         if (missesRemoval) {
             host.crash();
@@ -113,7 +119,9 @@ final class ReplicaEpisodes {
         }
     }
 
-    /** A learner is added while its host cannot receive, and knows only one seed. It must catch up without traffic (G2). */
+    /**
+     * A learner is added while its host cannot receive, and knows only one seed. It must catch up without traffic (G2).
+     */
     void joinLate() {
         SimulatedGroup group = cluster.pick(cluster.groups);
         List<SimulatedHost> outside = cluster.hosts.stream()

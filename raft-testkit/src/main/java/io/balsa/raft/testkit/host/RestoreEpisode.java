@@ -26,13 +26,14 @@ import java.util.stream.Stream;
 
 /**
  * All hosts lose their disks while clients keep running. The operator restores each group from a backup as
- * {@code docs/operations.md} says, or bootstraps it again. Log indexes then repeat, and with them the ids of sessions.
+ * {@code docs/operations.md} says, or bootstraps it again. Log indexes are then reused, and so are the session ids
+ * derived from them.
  */
 final class RestoreEpisode {
 
     private static final int CLIENTS = 4;
 
-    /** A group's exported snapshot, the count that it must have at least, and the host to restore it on. */
+    /** A group's exported snapshot, the minimum count that it must hold, and the host to restore it on. */
     private record Backup(SimulatedGroup group, ByteArrayOutputStream file, long minCount, SimulatedHost host) {}
 
     private final HostCluster cluster;
@@ -108,7 +109,7 @@ final class RestoreEpisode {
         return new Backup(group, file, minCount, cluster.pick(group.hosts));
     }
 
-    /** Until the clients' links heal, no command can change a count that is still to be read from the restored replica. */
+    /** Also cuts the clients' links, so that no command changes a restored count before it is checked. */
     private void loseAllDisks() {
         cluster.world.log("all hosts", () -> "lose their disks");
         cluster.hosts.forEach(SimulatedHost::crash);
@@ -127,7 +128,7 @@ final class RestoreEpisode {
 
     private void restore(List<Backup> backups) {
         for (SimulatedHost host : cluster.hosts) {
-            host.start(); // creates the log with the simulator's small segments, which the offline tool would not
+            host.start(); // creates the log, because the offline tool would use full-size segments
             host.close();
         }
         backups.forEach(this::seed);
@@ -144,7 +145,7 @@ final class RestoreEpisode {
         cluster.coverage.count(HostCounter.RESTORES);
     }
 
-    /** Does what {@code balsa restore} does. */
+    /** Seeds a store from the backup, like {@code balsa restore}. */
     private void seed(Backup backup) {
         SimulatedHost host = backup.host;
         OfflineStore store = OfflineStore.on(host.disk(), backup.group.id);

@@ -7,7 +7,7 @@ final class ServerEpisodes {
 
     private ServerEpisodes() {}
 
-    /** The choices of a run. An episode that is listed twice is drawn twice as often. */
+    /** The episodes that a run draws from. An episode that is listed twice is drawn twice as often. */
     static List<Episode> all(HostCluster cluster) {
         IdleEpisodes idle = new IdleEpisodes(cluster);
         BusyEpisodes busy = new BusyEpisodes(cluster);

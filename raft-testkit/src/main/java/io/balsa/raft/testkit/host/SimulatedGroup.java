@@ -26,7 +26,7 @@ import java.util.function.ToLongFunction;
 /** One group on simulated hosts, with its oracle and the requests that episodes send straight to its replicas. */
 final class SimulatedGroup {
 
-    /** Small enough that a few dead clients reach them. */
+    /** Limits so small that a few dead clients reach them. */
     static final SessionLimits SESSION_LIMITS = new SessionLimits(12, 16, 48, 1 << 20, 1 << 23);
 
     final int id;
@@ -101,7 +101,7 @@ final class SimulatedGroup {
         return 2 * without(lost).size() > hosts.size();
     }
 
-    /** Whether each of its hosts runs a replica that votes from its current store. */
+    /** Whether each of its hosts runs a replica that is a voter and whose current store id is recorded. */
     boolean isComplete() {
         List<SimulatedReplica> replicas = replicasOn(hosts);
         return replicas.size() == hosts.size() && replicas.stream().allMatch(SimulatedReplica::votesWithCurrentStore);
@@ -166,7 +166,7 @@ final class SimulatedGroup {
         cluster.coverage.count(Counter.SIMPLE_CHANGES);
     }
 
-    /** Does not wait; the outcome is checked all the same. */
+    /** Proposes a command without waiting. Its outcome is still checked. */
     void startWrite(SimulatedReplica replica) {
         var unused = write(replica);
     }
@@ -246,7 +246,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** The caller is a future or a node, which would swallow a violation. */
+    /** Runs a check and records its failure, because the calling future or node would swallow it. */
     private void check(Runnable rule) {
         try {
             rule.run();

@@ -41,7 +41,7 @@ final class SimulatedHost extends SimulatedProcess {
     private static final int SCRUBBED_BYTES_PER_SECOND = 64 << 10;
     private static final int MAX_LIVE_BYTES = 2 * SEGMENT_BYTES;
 
-    /** As much garbage as live entries, three segments in use, and two for the unused ends of segments. */
+    /** The live entries, as many dead ones, three segments in use, and two more for the unused ends of segments. */
     static final int MAX_LOG_BYTES = 2 * MAX_LIVE_BYTES + 5 * SEGMENT_BYTES;
 
     final HostCluster cluster;
@@ -51,7 +51,7 @@ final class SimulatedHost extends SimulatedProcess {
     private final HostParts.Limits limits;
     private final boolean scrubs;
     private final SortedMap<Integer, SimulatedReplica> replicas = new TreeMap<>();
-    // the store that the application's data belongs to
+    // by group: the id of the store that the application's data belongs to
     private final SortedMap<Integer, Long> dataStoreIds = new TreeMap<>();
     private final SortedMap<Integer, ReplicaDatabase> databases = new TreeMap<>();
     private final Set<Long> deletedStores = new TreeSet<>();
@@ -77,7 +77,7 @@ final class SimulatedHost extends SimulatedProcess {
         member = Member.of(number, SimulatedNetwork.address(number, 0));
         this.draws = draws;
         int dedicatedGroup = draws.nextInt(8);
-        int overloadThreshold = draws.nextInt(6); // of at most five groups
+        int overloadThreshold = draws.nextInt(6); // a host has at most five groups
         limits = new HostParts.Limits(
                 1 + draws.nextInt(2),
                 2,
@@ -167,7 +167,7 @@ final class SimulatedHost extends SimulatedProcess {
         }
     }
 
-    /** The host is down, and loses its disk with the application's data. */
+    /** Replaces the disk, and deletes the application's data. The host must be down. */
     void replaceDisk() {
         replaceDisk("disk of host " + number);
         dataStoreIds.clear();
@@ -195,7 +195,7 @@ final class SimulatedHost extends SimulatedProcess {
         return pausedUntilNanos() > cluster.world.nowNanos();
     }
 
-    /** Shuts the host down cleanly, and ends its process. By then its listeners have lost every leadership (E2). */
+    /** Shuts the host down cleanly, which must report the loss of every leadership to the listeners (E2). */
     void close() {
         listeners.stopDelaying();
         runtime().close();
@@ -225,7 +225,7 @@ final class SimulatedHost extends SimulatedProcess {
         }
     }
 
-    /** The workers catch a power cut like any failure, so the rest of their pass has run on a dead disk. */
+    /** Crashes the host after a disk fault. It cannot crash at the fault itself, because the workers catch it. */
     void crashIfDiskFailed() {
         if (diskFaults().hasLostPower()) {
             cluster.coverage.count(HostCounter.POWER_CUTS);
@@ -279,10 +279,10 @@ final class SimulatedHost extends SimulatedProcess {
         }
     }
 
-    /** A store never outlives its application data, and a new one never inherits another's (G4). */
+    /** Checks that a deleted store does not reappear, and that a new store finds no earlier application data (G4). */
     void onOpened(SimulatedGroup group, long storeId) {
         if (deletedStores.contains(storeId)) {
-            throw new Violation("G4", "a deleted replica is back");
+            throw new Violation("G4", "a deleted replica has reappeared");
         }
         if (dataStoreIds.computeIfAbsent(group.id, id -> storeId) != storeId) {
             throw new Violation("G4", "a new store finds the application data of an earlier one");

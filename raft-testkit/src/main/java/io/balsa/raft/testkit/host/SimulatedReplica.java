@@ -204,12 +204,15 @@ final class SimulatedReplica implements Probe {
         return oracle.isUnderRepair(id);
     }
 
-    /** How many snapshots it has taken or received. */
-    /** Whether it has been the sole voter since its last snapshot, so that lost entries can make it take itself for one. */
+    /**
+     * Whether its snapshot or log has a membership in which it is the only voter. After losing later entries, it would
+     * believe that it still is.
+     */
     boolean hasPeersOnlyInLog() {
         return peersOnlyInLog;
     }
 
+    /** How many snapshots it has taken or received. */
     long publishedSnapshots() {
         return publishedSnapshots;
     }
@@ -271,7 +274,7 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onSend(Message message) {
         sent++;
-        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry is no campaign
+        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry only looks like a pre-vote
             oracle.onSent(message);
         }
     }

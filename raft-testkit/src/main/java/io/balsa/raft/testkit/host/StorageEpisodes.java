@@ -22,9 +22,11 @@ final class StorageEpisodes {
     }
 
     /**
-     * A stopped host loses a sector, so its replicas no longer know where their logs ended. They must vote again (G6), although the
-     * leaders stay and may have nothing to write. A group without peers would keep the store from opening, and so
-     * would one whose peers are named only in the lost entries.
+     * A stopped host loses a sector, so its replicas no longer know where their logs ended. They must regain their
+     * votes (G6), even if the leaders do not change and have nothing to write.
+     *
+     * <p>The store would not open if a group had no peers to repair it from. The episode is therefore skipped if a
+     * group needs this host, and takes a snapshot first if the peers appear only in entries that may be lost.
      */
     void loseSector() {
         cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::write));
@@ -51,7 +53,10 @@ final class StorageEpisodes {
         }
     }
 
-    /** An idle leader's snapshot is corrupt. It must be replaced (G6), also when only that snapshot can restore the majority. */
+    /**
+     * Corrupts an idle leader's snapshot. The leader must replace it (G6), even if the majority depends on a follower
+     * that needs it.
+     */
     void corruptSnapshot() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost lagging = cluster.pick(group.without(group.awaitLeader(group.hosts).host));
@@ -76,7 +81,7 @@ final class StorageEpisodes {
             restoreBareMajority(group, victim.host, lagging);
         }
         cluster.settle();
-        // No one may have read it, and a later episode may corrupt the other replicas.
+        // Replace the snapshot in case the corruption is still undetected: a later episode may corrupt the others.
         group.retryUntilDone(group.hosts, group::write);
         cluster.settle();
         compact(group, victim.host.replica(group).orElseThrow());
@@ -92,7 +97,10 @@ final class StorageEpisodes {
         group.retryUntilDone(group.hosts, group::write);
     }
 
-    /** A host misses what all its groups compact, and then receives their snapshots at once, while its databases fail. */
+    /**
+     * A host is down while its groups compact their logs. It then receives all their snapshots at once, while its
+     * databases fail.
+     */
     void catchUp() {
         SimulatedHost host = cluster.pick(cluster.hosts);
         List<SimulatedGroup> groups = cluster.groups.stream()
@@ -124,7 +132,7 @@ final class StorageEpisodes {
         cluster.coverage.count(HostCounter.DATABASES_DISCARDED);
     }
 
-    /** Crashes the host, and moves the other replicas' logs beyond its own. */
+    /** Crashes the host, and compacts the other replicas' logs past the end of its own. */
     private void leaveBehind(SimulatedHost host, List<SimulatedGroup> groups) {
         host.crash();
         for (SimulatedGroup group : groups) {

@@ -26,8 +26,10 @@ import java.util.stream.Stream;
 
 /**
  * Tests the database faults that {@code ClusterRun} cannot inject, because its oracle would report them as violations.
- * A database that does not belong to the log is refused unchanged (P3). A divergence survives restarts until a rebuild
- * removes it, even from the local snapshot (P4).
+ *
+ * <p>A node must refuse a database that does not match its log, and leave it unchanged (P3). A replica whose data has
+ * diverged must be quarantined, so that it serves no reads, and stay so across restarts. A rebuild must remove the
+ * diverged data, even if the local snapshot contains it (P4).
  */
 public final class DatabaseScenario {
 
@@ -121,7 +123,7 @@ public final class DatabaseScenario {
             cluster.awaitDone(cluster.get(id).node().snapshots().trigger()).join();
         }
 
-        cluster.network().endFaults(); // a lost hash report is only replaced at the next checkpoint, and there is none
+        cluster.network().endFaults(); // a lost hash report would not be sent again in this scenario
         restartBeforeReport(victim);
         cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.advance(10 * LifecycleCluster.SECOND);
@@ -140,7 +142,7 @@ public final class DatabaseScenario {
         coverage.count(Counter.DATABASES_QUARANTINED);
     }
 
-    /** Restarts the node right after it commits the wrong result, so that only the database knows that hash. */
+    /** Restarts the node right after it commits the wrong result, so that only the database still has its hash. */
     private void restartBeforeReport(Replica victim) {
         List<String> journal = cluster.get(victim.store.id()).journal();
         beforeCommit = () -> {

@@ -11,8 +11,8 @@ import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 
 /**
- * Two histories with the same name, ids and addresses meet. They must not merge (H1), and rival first leaders must not split a new
- * cluster (H2).
+ * Connects nodes of two histories that have the same cluster name, node ids and addresses. The histories must not merge
+ * (H1). Competing leaders during a bootstrap must not split the new cluster into two histories (H2).
  */
 public final class HistoryScenario {
 
@@ -49,7 +49,10 @@ public final class HistoryScenario {
         coverage.count(Counter.FOREIGN_HISTORIES_REFUSED);
     }
 
-    /** Leaves the second cluster running, and returns the stores of the first, node 3's first. */
+    /**
+     * Bootstraps two clusters in turn, and leaves the second running. Returns the first one's stores, starting with
+     * node 3's.
+     */
     private List<LifecycleCluster.Store> bootstrappedTwice() {
         List<LifecycleCluster.Store> foreign = draws.nextBoolean()
                 ? List.of(cluster.newStore(3, 3))
@@ -64,7 +67,7 @@ public final class HistoryScenario {
         return foreign;
     }
 
-    /** Node 3 is forced to go on alone although the others survive. */
+    /** Forces a single-voter membership on node 3 while the other nodes keep running. */
     private List<LifecycleCluster.Store> splitByForcedMembership() {
         bootstrapWithCompetingLeaders();
         cluster.write("shared", 1, 2, 3);
@@ -77,7 +80,7 @@ public final class HistoryScenario {
         return List.of(store);
     }
 
-    /** First leaders lose their followers before their choice of an id can commit. */
+    /** Bootstraps a cluster whose early leaders lose their followers before their history id commits. */
     private void bootstrapWithCompetingLeaders() {
         cluster.bootstrap(SupportedLevels.DEFAULT);
         for (int rounds = draws.nextInt(3); rounds > 0; rounds--) {

@@ -45,15 +45,15 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Real nodes on virtual time whose disks and supported levels a scenario swaps freely. Unlike {@code ClusterRun} it does not assume
- * that all nodes share one history.
+ * Real nodes on virtual time, which a scenario can restart with any disk and any supported levels. Unlike
+ * {@code ClusterRun}, it does not assume that all nodes share one history.
  */
 public final class LifecycleCluster {
 
     static final long MILLISECOND = 1_000_000L;
     static final long SECOND = 1_000 * MILLISECOND;
 
-    /** The only command with a result: the length of the journal. */
+    /** The only command that returns a result: the number of lines in the node's journal. */
     static final String COUNT = "count";
 
     private static final int NODES = 4;
@@ -131,7 +131,7 @@ public final class LifecycleCluster {
         }
     }
 
-    /** The same, with a wrapper around the journal's state machine. */
+    /** Starts a node with these options, and with a wrapper around its state machine. */
     void start(Store store, SupportedLevels levels, UnaryOperator<StateMachine> wrapper, NodeParts.Options options) {
         kill(store.id);
         world.log("operator", () -> "starts node " + store.id + " with " + levels);
@@ -210,7 +210,7 @@ public final class LifecycleCluster {
     }
 
     <T> CompletableFuture<T> awaitDone(CompletableFuture<T> future) {
-        await("the end of a request", future::isDone);
+        await("a request to complete", future::isDone);
         return future;
     }
 

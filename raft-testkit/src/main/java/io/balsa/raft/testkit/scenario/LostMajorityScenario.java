@@ -11,8 +11,8 @@ import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 
 /**
- * Nodes 2 and 3 lose their disks and start again with the initial membership. They must not bootstrap over node 1's data (H3), and
- * the documented recovery must bring that data back.
+ * Nodes 2 and 3 lose their disks and start again with the initial membership. They must not bootstrap over node 1's
+ * data (H3), and the documented recovery must bring that data back.
  */
 public final class LostMajorityScenario {
 
@@ -47,7 +47,7 @@ public final class LostMajorityScenario {
         coverage.count(Counter.SECOND_BOOTSTRAPS_REFUSED);
     }
 
-    /** Node 1 may win if the voters' stores were never recorded; it then passes its data on. */
+    /** Node 1 may be elected if the voters' store ids were never recorded. It then replicates its data. */
     private void requireNoNewHistory() {
         for (int step = 0; step < STEPS; step++) {
             cluster.advance(STEP_NANOS);

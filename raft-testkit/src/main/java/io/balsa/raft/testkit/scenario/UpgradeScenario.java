@@ -16,8 +16,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Activations race upgrades, downgrades, elections and a join. A level is activated only if every member supported it (F1), all nodes
- * change level at the same entry and none runs beyond its range (F2), and the cluster ends up whole (H2).
+ * Requests the activation of a level during upgrades, downgrades, elections and a join. The level may be activated only
+ * if every member supported it (F1). All nodes must change level at the same entry, and no node may apply entries of a
+ * level that it does not support (F2). In the end, all nodes must apply a new command (H2).
  */
 public final class UpgradeScenario {
 
@@ -101,7 +102,8 @@ public final class UpgradeScenario {
                     || (!supports && journal.contains(CHANGE))) {
                 throw new Violation(
                         "F2",
-                        "a node with " + instance.levels() + " applied " + journal + ", and another " + longestJournal);
+                        "a node with " + instance.levels() + " applied " + journal + ", but another applied "
+                                + longestJournal);
             }
             if (supports && instance.terminated().isDone()) {
                 throw new Violation(

@@ -21,7 +21,7 @@ public final class Cut {
         return shape;
     }
 
-    /** Whether the server that this cut targets is leading now. */
+    /** Whether the server that this cut targets is the leader now. */
     public boolean victimLeads() {
         return victimLeads.getAsBoolean();
     }

@@ -19,7 +19,9 @@ public final class FailureCauses {
         return Optional.empty();
     }
 
-    /** The violation behind a failure, or else A1, with the place where it happened. */
+    /**
+     * Returns the violation behind a failure, or reports the failure as an internal error (A1). Both name the place.
+     */
     public static Violation asViolation(Object where, Throwable cause) {
         return violationIn(cause)
                 .map(found -> new Violation(found.invariant(), where + ": " + found.detail(), cause))

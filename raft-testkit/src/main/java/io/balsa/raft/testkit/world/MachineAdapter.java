@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A workload's state machine with the capabilities that the plan adds to it. The node detects capabilities by type, so each combination
- * is a type of its own, composed of the interfaces below.
+ * Wraps a workload's state machine, and adds the optional interfaces that the run's plan selects. The node detects them
+ * by type, so each combination is a separate class.
  */
 public record MachineAdapter(
         StateMachine machine,
@@ -50,7 +50,7 @@ public record MachineAdapter(
     }
 
     private Optional<SnapshotWriter> snapshot() {
-        database.ifPresent(connection -> connection.requireIdle("captures"));
+        database.ifPresent(connection -> connection.requireIdle("takes a snapshot of"));
         onCaptured.run();
         return machine.snapshot();
     }

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Injects faults into a server's disk. An armed fault fires once, at the next matching operation. */
+/**
+ * Injects faults into a server's disk. A fault is <i>armed</i> in advance, and fires once, at the next matching
+ * operation.
+ */
 public final class ServerDisk implements SimulatedDisk.Faults {
 
     private final Draws draws;
@@ -34,12 +37,15 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         this.draws = draws;
     }
 
-    /** The next sync fails. */
+    /** Arms a failure of the next sync. */
     public void failSync() {
         syncFails = true;
     }
 
-    /** Whether the directory sync that publishes the next received snapshot fails. {@link #endFaults} does not reset it. */
+    /**
+     * Arms or disarms a failure of the directory sync after a received snapshot is renamed. {@link #endFaults} does not
+     * disarm it.
+     */
     public void failSnapshotReceipt(boolean fails) {
         receiptFails = fails;
     }
@@ -78,7 +84,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         cutsInLog = true;
     }
 
-    /** Arms a power cut in the directory sync that publishes the nth snapshot from now. */
+    /** Arms a power cut in the directory sync that follows the rename of the nth snapshot from now. */
     public void cutPowerInPublication(int nth) {
         publicationsUntilPowerCut = nth;
     }
@@ -88,7 +94,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         powerCutStep = step;
     }
 
-    /** The database is at this step. Returns whether the next operation therefore cuts the power. */
+    /** Called when the database reaches a step. Returns true if the next disk operation will cut the power. */
     public boolean onDatabaseStep(SimulatedDatabase.Step step) {
         if (step != powerCutStep) {
             return false;
@@ -125,7 +131,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         wroteHardState = false;
     }
 
-    /** Whether a fault has fired in this incarnation, so that the node may stop. */
+    /** Whether an I/O error was injected in this incarnation, which allows the node to stop. */
     public boolean hasInjectedError() {
         return injectedError;
     }
@@ -140,7 +146,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         return syncHasFailed;
     }
 
-    /** Runs an access that is not the node's, so that it uses up no armed fault. */
+    /** Runs a disk access of the simulator itself, which must not trigger an armed fault. */
     public <T> T withoutFaults(Supplier<T> access) {
         boolean wasSuspended = suspended;
         suspended = true;

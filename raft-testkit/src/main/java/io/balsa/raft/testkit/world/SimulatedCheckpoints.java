@@ -25,9 +25,11 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Presents a state machine's stream snapshots as file sets on its server's disk, for one incarnation. The stream is
- * split into fixed-size files, counted from its end. It ends in constant padding, so most files are identical across
- * snapshots and servers, while some reuse a name for different content.
+ * Turns a state machine's stream snapshot into a set of files on the server's disk, like a database checkpoint. Each
+ * incarnation has its own instance.
+ *
+ * <p>The stream is split into fixed-size files, which are numbered from its end. Because it ends in constant padding,
+ * most files are identical across snapshots and servers, while some reuse a name for different content.
  */
 public final class SimulatedCheckpoints {
 
@@ -46,7 +48,7 @@ public final class SimulatedCheckpoints {
         this(disk, DIRECTORY, diskFull, coverage);
     }
 
-    /** For one of several state machines on a disk, each with a directory of its own. */
+    /** Uses the given directory, so that several state machines can share a disk. */
     public SimulatedCheckpoints(SimulatedDisk disk, String path, BooleanSupplier diskFull, Coverage coverage) {
         this.path = path;
         directory = disk.directory(path);
@@ -92,7 +94,7 @@ public final class SimulatedCheckpoints {
         };
     }
 
-    /** Leaves the file unsynced, as a capture may. */
+    /** Writes the file without syncing it, which the contract of a capture allows. */
     private SnapshotFile immutable(String name, byte[] content) throws IOException {
         if (!Arrays.equals(written.remove(name), content)) {
             deleteIfPresent(name);
@@ -104,12 +106,12 @@ public final class SimulatedCheckpoints {
         return SnapshotFile.immutable(Path.of(path, name), () -> new ByteArrayInputStream(content));
     }
 
-    /** Joins the files to the stream that they were cut from. */
+    /** Concatenates the files to rebuild the original stream. */
     InputStream read(SnapshotFiles files) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             for (String name : files.names()) {
-                // A link needs free space, and a failed restore stops the node.
+                // Do not link on a full disk: the link would fail, and a failed restore stops the node.
                 boolean linked = name.endsWith(".sst") && !diskFull.getAsBoolean() && link(files, name);
                 out.write(linked ? readStaged() : files.open(name).readAllBytes());
             }

@@ -21,12 +21,16 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
- * A transactional store for the data of any state machine with stream snapshots, and for the library's records. It never syncs, so a
- * crash may lose any suffix of its transactions, whatever the log keeps. It checks that the node uses it as documented (P3).
+ * A transactional database that holds a state machine's data and the library's own records, such as the applied index.
+ * It never syncs, so a crash may lose any number of its latest transactions, independently of the log. It also checks
+ * that the node follows the contract of a durable state machine (P3).
  */
 public final class SimulatedDatabase {
 
-    /** Where the power can fail. All but the first are the steps of a restore or a clear, in order. */
+    /**
+     * The points at which the power can fail. Those after {@code COMMIT} are the steps of a restore or a clear, in
+     * order.
+     */
     public enum Step {
         COMMIT(Counter.CRASHES_IN_TRANSACTION),
         RESTORE_STARTED(Counter.CRASHES_BEFORE_RESTORE),
@@ -68,7 +72,10 @@ public final class SimulatedDatabase {
         transactions.clear();
     }
 
-    /** Sometimes loses the latest transactions, and returns how many. A database may buffer them, so a process crash suffices. */
+    /**
+     * Sometimes loses the latest transactions, and returns how many. A database may buffer them, so a process crash
+     * suffices.
+     */
     public int crash() {
         int lost = size() > 0 && draws.chance(0.4) ? (int) draws.logUniform(1, size()) : 0;
         transactions.subList(size() - lost, size()).clear();
@@ -126,12 +133,14 @@ public final class SimulatedDatabase {
         return new ByteArrayInputStream(out.toByteArray());
     }
 
-    /** Connects a new state machine, whose snapshot writers must be reusable. {@code onStep} throws to inject a fault. */
+    /**
+     * Connects a new state machine, whose snapshot writers must be reusable. {@code onStep} throws to inject a fault.
+     */
     public Connection connect(StateMachine machine, Consumer<Step> onStep) {
         return new Connection(machine, onStep);
     }
 
-    /** One process's use of the database. The state machine's memory is the open transaction. */
+    /** One incarnation's connection. The state machine's in-memory state acts as the open transaction. */
     public final class Connection {
 
         private enum State {
@@ -177,7 +186,7 @@ public final class SimulatedDatabase {
         void commit(RecordChanges changes) {
             require(
                     state != State.CLOSED && changes.replacesAll() == (state == State.RESTORING),
-                    "commits the wrong records to");
+                    "commits unexpected record changes to");
             onStep.accept(changes.replacesAll() ? Step.DATA_REPLACED : Step.COMMIT);
             append(changes);
             state = State.IDLE;
@@ -194,7 +203,10 @@ public final class SimulatedDatabase {
             }
         }
 
-        /** Takes either course that the contract allows: within the next transaction, or in place after dropping the records. */
+        /**
+         * Replaces the data in either way that the contract allows: in the next transaction, or in place after dropping
+         * the records.
+         */
         void replace(Replacement replacement) throws IOException {
             requireIdle("restores");
             state = State.RESTORING;

@@ -59,8 +59,8 @@ public final class SimulatedNetwork {
     private static final int MAX_SERVERS = 256;
     private static final int KIND_OFFSET = 1; // offset in every encoded message
     private static final int KINDS = 32;
-    private static final int OTHER_GROUP = 0; // pseudo kind: a frame of a group other than 0
-    private static final int END_OF_PROCESS = 15; // pseudo kind: the operating system's notice that a process has ended
+    private static final int OTHER_GROUP = 0; // not a message kind: a frame of a group other than 0
+    private static final int END_OF_PROCESS = 15; // not a message kind: connections closed by a process exit
     private static final int FIRST_NODE_MESSAGE_KIND = 64; // the first kind that is not a Raft message; see NodeMessage
 
     private final World world;
@@ -100,7 +100,7 @@ public final class SimulatedNetwork {
         return from * MAX_SERVERS + to;
     }
 
-    /** One of a server's addresses. It listens on all of them until it is {@linkplain #move moved}. */
+    /** Returns one of a server's addresses. The server listens on all variants until it is {@linkplain #move moved}. */
     public static String address(int server, int variant) {
         return SCHEME + server + "/" + variant;
     }
@@ -124,8 +124,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Delivers a message now, unless its link is cut. The message gets the stamp of the link's latest frame, because
-     * strict nodes drop unstamped frames.
+     * Delivers a message now, unless its link is cut. It reuses the stamp (the history id header) of the link's latest
+     * frame, because nodes that enforce history ids drop frames without one.
      */
     public void redeliver(Message message) {
         int link = link((int) message.from().value(), (int) message.to().value());
@@ -157,8 +157,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for leadership transfer
-     * requests: however late, one of the current term correctly deposes the leader (thesis, section 3.10).
+     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for {@code TimeoutNow}: one
+     * of the current term legitimately deposes the leader however late it arrives (dissertation, section 3.10).
      */
     public void endFaults() {
         if (!faultFree) {
@@ -170,8 +170,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * The highest term among the messages that were sent before the faults ended and delivered afterwards, apart from
-     * vote and pre-vote requests.
+     * The highest term among the messages that were sent before the faults ended and delivered afterwards. Vote and
+     * pre-vote requests are ignored.
      */
     public long highestDelayedTerm() {
         return highestDelayedTerm;
@@ -243,7 +243,7 @@ public final class SimulatedNetwork {
                 ++byKind[kind < FIRST_NODE_MESSAGE_KIND ? kind : kind - FIRST_NODE_MESSAGE_KIND + KINDS / 2]);
     }
 
-    /** Frames of other groups meet the same faults, but are neither decoded nor shown to the watcher. */
+    /** Sends a frame that is subject to the same faults as a message, but is not shown to the watcher. */
     private void sendOpaque(int from, int to, @Nullable String advertised, Frame frame) {
         int link = link(from, to);
         Fate fate = fate(link, OTHER_GROUP);
@@ -266,7 +266,7 @@ public final class SimulatedNetwork {
         ByteBuffer payload = frame.joined();
         Message message = MessageCodec.decode(payload.duplicate());
         if (LevelProbe.matches(message)) {
-            sendOpaque(from, to, advertised, frame); // it must not count as a pre-vote
+            sendOpaque(from, to, advertised, frame); // a level probe is encoded as a pre-vote, but is not one
             return;
         }
         int link = link(from, to);
@@ -383,7 +383,7 @@ public final class SimulatedNetwork {
             }
             int server = (int) to.value();
             if (transports[server] == null || !isOpen(link(self, server))) {
-                addresses.failed(to, address); // a real transport cannot tell this from a wrong address
+                addresses.failed(to, address); // to a real transport, this looks like a wrong address
             }
             if (frame.group() == 0) {
                 sendMessage(self, server, advertised, frame);

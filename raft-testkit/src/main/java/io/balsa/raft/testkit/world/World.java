@@ -55,7 +55,7 @@ public final class World {
 
     private static final long SOON_NANOS = 1_000_000;
 
-    // Most events are duty cycles that are due at once. In a heap of their own they do not pass hundreds of timeouts.
+    // Most events are duty cycles that are due soon. A separate heap avoids sifting them past hundreds of timeouts.
     private final PriorityQueue<Event> soon = new PriorityQueue<>();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
     private final Draws ties;

@@ -67,11 +67,11 @@ public final class WorldScheduler implements AgentScheduler {
         private final Agent agent;
         private final FailureHandler onFailure;
         private World.@Nullable Event cycle; // scheduled when there is work
-        private World.@Nullable Event alarm; // scheduled for a deadline, which may since have moved
+        private World.@Nullable Event alarm; // scheduled for the agent's deadline, which may have moved since
         private boolean late; // the cycle is waiting for a process pause to end
         private boolean stopped;
         private boolean inCycle;
-        private int idleCycles; // in a row, each with its deadline still due afterwards
+        private int idleCycles; // consecutive cycles that did no work and left the deadline overdue
 
         AgentRunner(Agent agent, FailureHandler onFailure) {
             this.agent = agent;
@@ -164,7 +164,7 @@ public final class WorldScheduler implements AgentScheduler {
             }
         }
 
-        /** A real thread would spin, and the run would advance by a nanosecond per cycle. */
+        /** Fails an agent that spins on an expired deadline, because the run would advance by only 1 ns per cycle. */
         private void checkProgress(int work) {
             idleCycles = work == 0 && agent.nanosToDeadline() <= 0 ? idleCycles + 1 : 0;
             if (idleCycles > MAX_IDLE_CYCLES) {

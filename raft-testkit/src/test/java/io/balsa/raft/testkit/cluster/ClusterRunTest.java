@@ -36,7 +36,7 @@ class ClusterRunTest {
     }
 
     @Test
-    @DisplayName("gives the same run however often its servers are compared")
+    @DisplayName("gives the same run when the full check runs after every event")
     void isTheSameWithAllChecks() {
         for (long seed = 1; seed <= 5; seed++) {
             RunResult fast = new ClusterRun(seed).run();
@@ -50,8 +50,7 @@ class ClusterRunTest {
     @Test
     @DisplayName("loses no work and keeps its first leader when there are no faults")
     void isStableWithoutFaults() {
-        // A leader dies at the end, so a follower that forwarded a command to it cannot know the
-        // outcome.
+        // Excludes forwarding: the run ends by stopping the leader, which leaves forwarded commands unresolved.
         List<Plan> plans = LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed, 5)
                         .with(NetworkProfile.RELIABLE)
@@ -74,7 +73,7 @@ class ClusterRunTest {
 
     @Tag("long")
     @Test
-    @DisplayName("survives with seven voters, which no seed starts with")
+    @DisplayName("survives with seven voters, more than any generated plan starts with")
     void survivesWithSevenVoters() {
         for (long seed = 1; seed <= 6; seed++) {
             RunResult result = new ClusterRun(Plan.of(seed, 7)).run();

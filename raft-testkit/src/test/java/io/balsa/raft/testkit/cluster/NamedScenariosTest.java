@@ -74,7 +74,7 @@ class NamedScenariosTest {
     }
 
     @Test
-    @DisplayName("transfer: the target leads at once in the next term, and its predecessor reports that")
+    @DisplayName("transfer: the target leads in the next term, and the request returns its id")
     void transfer() {
         List<CompletableFuture<NodeId>> transfers = new ArrayList<>();
         List<SimulatedServer> servers = new ArrayList<>();
@@ -96,7 +96,7 @@ class NamedScenariosTest {
     }
 
     @Test
-    @DisplayName("priority: of two followers the one of higher priority succeeds a leader that dies")
+    @DisplayName("priority: when the leader dies, the follower with the higher priority is elected")
     void priority() {
         List<SimulatedServer> preferred = new ArrayList<>();
         at(10, () -> {
@@ -113,7 +113,7 @@ class NamedScenariosTest {
     }
 
     @Test
-    @DisplayName("stalled disk: the leader steps down although its heartbeats flow, and the others continue")
+    @DisplayName("stalled disk: the leader steps down although it sends heartbeats, and the others keep committing")
     void stalledDisk() {
         List<SimulatedServer> stalled = new ArrayList<>();
         List<Long> committed = new ArrayList<>();

@@ -85,7 +85,7 @@ class OperatorTest {
     }
 
     @Test
-    @DisplayName("repeats its run, event by event")
+    @DisplayName("repeats its run for the same seed")
     void isDeterministic() {
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan =
@@ -95,7 +95,7 @@ class OperatorTest {
 
             assertThat(new ClusterRun(plan).run().hash()).as("seed %d", seed).isEqualTo(first.hash());
             assertThat(new ClusterRun(plan).checkingEveryEvent().run().hash())
-                    .as("seed %d, in steps", seed)
+                    .as("seed %d, checked after every event", seed)
                     .isEqualTo(first.hash());
         }
     }

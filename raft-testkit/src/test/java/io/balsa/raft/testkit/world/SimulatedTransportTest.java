@@ -59,7 +59,7 @@ class SimulatedTransportTest {
             while (world.step()) {}
         }
 
-        /** The world shuffles events that are due at the same instant. */
+        /** The simulator runs simultaneous events in random order. */
         @Override
         public boolean keepsOrder() {
             return false;
