@@ -118,7 +118,7 @@ public final class ClusterRun {
             violation = Optional.of(new Violation("A1", "uncaught exception: " + escaped, escaped));
         }
         counters.finish();
-        countAnswers(workload.ledger().outcomes());
+        countOutcomes(workload.ledger().outcomes());
         return new RunResult(
                 plan,
                 world.hash(),
@@ -160,16 +160,16 @@ public final class ClusterRun {
         }
     }
 
-    private void countAnswers(OutcomeCounts answers) {
-        coverage.count(Counter.OPERATIONS_OK, answers.served());
-        coverage.count(Counter.OPERATIONS_UNKNOWN, answers.of(OutcomeCounts.Kind.UNKNOWN));
+    private void countOutcomes(OutcomeCounts outcomes) {
+        coverage.count(Counter.OPERATIONS_OK, outcomes.served());
+        coverage.count(Counter.OPERATIONS_UNKNOWN, outcomes.of(OutcomeCounts.Kind.UNKNOWN));
         coverage.count(
                 Counter.OPERATIONS_FAILED,
-                answers.of(OutcomeCounts.Kind.REFUSED) + answers.of(OutcomeCounts.Kind.READ_REFUSED));
-        coverage.count(Counter.CAS_SUCCEEDED, answers.of(OutcomeCounts.Kind.SWAPPED));
-        coverage.count(Counter.CAS_FAILED, answers.of(OutcomeCounts.Kind.NOT_SWAPPED));
-        coverage.count(Counter.READS_RETRIED, answers.of(OutcomeCounts.Kind.READ_RETRIED));
-        coverage.count(Counter.QUERIES_THROWN, answers.of(OutcomeCounts.Kind.QUERY_THREW));
+                outcomes.of(OutcomeCounts.Kind.REFUSED) + outcomes.of(OutcomeCounts.Kind.READ_REFUSED));
+        coverage.count(Counter.CAS_SUCCEEDED, outcomes.of(OutcomeCounts.Kind.SWAPPED));
+        coverage.count(Counter.CAS_FAILED, outcomes.of(OutcomeCounts.Kind.NOT_SWAPPED));
+        coverage.count(Counter.READS_RETRIED, outcomes.of(OutcomeCounts.Kind.READ_RETRIED));
+        coverage.count(Counter.QUERIES_THROWN, outcomes.of(OutcomeCounts.Kind.QUERY_THREW));
     }
 
     private void runChaosPhase() {

@@ -200,12 +200,12 @@ final class LivenessPhase {
 
     /** Checks that the core serves writes and reads. */
     private void requireService() {
-        OutcomeCounts answers = run.workload().ledger().outcomes();
-        long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
-        long reads = answers.of(OutcomeCounts.Kind.READ) + REQUESTS_TO_SERVE;
+        OutcomeCounts outcomes = run.workload().ledger().outcomes();
+        long writes = outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
+        long reads = outcomes.of(OutcomeCounts.Kind.READ) + REQUESTS_TO_SERVE;
         boolean served = run.advanceUntil(
-                () -> answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) >= writes
-                        && answers.of(OutcomeCounts.Kind.READ) >= reads,
+                () -> outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) >= writes
+                        && outcomes.of(OutcomeCounts.Kind.READ) >= reads,
                 boundNanos);
         require("L2", served, "the core has a leader but serves no requests");
     }

@@ -135,11 +135,11 @@ final class MinorityChecks {
                 () -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
             return false;
         }
-        OutcomeCounts answers = run.workload().ledger().outcomes();
+        OutcomeCounts outcomes = run.workload().ledger().outcomes();
         long committed = run.oracle().committed();
-        long writes = answers.of(OutcomeCounts.Kind.ACKNOWLEDGED);
+        long writes = outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED);
         return run.advanceUntil(
-                () -> run.oracle().committed() > committed && answers.of(OutcomeCounts.Kind.ACKNOWLEDGED) > writes,
+                () -> run.oracle().committed() > committed && outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) > writes,
                 boundNanos);
     }
 }

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The state machine of a simulated group: it counts commands. A snapshot is {@link IndexedSnapshot}, and holds the count, the
- * application level and the group's padding.
+ * The state machine of a simulated group, which counts commands. Its snapshot starts with the last index, as
+ * {@link IndexedSnapshot} requires, followed by the count, the application level and the group's padding.
  */
 final class CounterMachine implements StateMachine {
 

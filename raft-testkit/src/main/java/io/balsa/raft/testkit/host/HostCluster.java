@@ -36,7 +36,7 @@ final class HostCluster {
     final ClientLinks clientLinks;
     final HostClients clients;
     final Coverage coverage = new Coverage();
-    final OutcomeCounts answers = new OutcomeCounts();
+    final OutcomeCounts outcomes = new OutcomeCounts();
     final List<SimulatedHost> hosts = new ArrayList<>();
     final List<SimulatedGroup> groups = new ArrayList<>();
     private @Nullable Violation violation;

@@ -60,7 +60,7 @@ public final class HostRun {
                         .sum(),
                 episodes,
                 cluster.hosts.stream().mapToInt(SimulatedHost::crashes).sum(),
-                cluster.answers,
+                cluster.outcomes,
                 cluster.coverage,
                 violation);
     }

@@ -207,13 +207,13 @@ final class SimulatedGroup {
         CounterHistory.Start start = history.now();
         var unused = result.whenComplete((applied, failure) -> check(() -> {
             if (failure == null) {
-                cluster.answers.count(OutcomeCounts.Kind.ACKNOWLEDGED);
+                cluster.outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
                 history.onAcknowledged(
                         command, ByteBuffer.wrap(applied.result()).getLong(), start);
             } else if (failure instanceof ResultDroppedException) {
                 history.onResultDropped(command);
             } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
-                cluster.answers.count(OutcomeCounts.Kind.REFUSED);
+                cluster.outcomes.count(OutcomeCounts.Kind.REFUSED);
                 history.onRefused(command);
             } else {
                 onFailed(OutcomeCounts.Kind.UNKNOWN, failure);
@@ -226,7 +226,7 @@ final class SimulatedGroup {
         CounterHistory.Start start = history.now();
         var unused = result.whenComplete((value, failure) -> check(() -> {
             if (failure == null) {
-                cluster.answers.count(OutcomeCounts.Kind.READ);
+                cluster.outcomes.count(OutcomeCounts.Kind.READ);
                 history.onRead(count.applyAsLong(value), start);
             } else {
                 onFailed(OutcomeCounts.Kind.READ_REFUSED, failure);
@@ -240,7 +240,7 @@ final class SimulatedGroup {
     }
 
     private void onFailed(OutcomeCounts.Kind kind, Throwable failure) {
-        cluster.answers.count(kind);
+        cluster.outcomes.count(kind);
         if (!(failure instanceof RaftException || failure instanceof CancellationException)) {
             cluster.fail(this, failure);
         }
