@@ -131,15 +131,7 @@ final class Nemesis {
             case FIGURE_8 -> beginFigureEight();
             case OVERSLEEP -> leader().ifPresent(leader -> pauseThroughSeveralTerms(leader, scheduled.durationNanos()));
             case PAUSE -> victim.pause(scheduled.durationNanos());
-            case STALL -> {
-                victim.stall(scheduled.durationNanos());
-                if (victim.leads() && faultDraws.nextBoolean()) {
-                    // The leader is then replaced before its own entries are written.
-                    partitions.isolate(victim, scheduled.durationNanos() / 2);
-                } else if (!victim.leads() && faultDraws.chance(0.8)) {
-                    leader().ifPresent(leader -> connectOnlyTo(victim, leader, scheduled.durationNanos(), faultDraws));
-                }
-            }
+            case STALL -> stall(victim, scheduled.durationNanos(), faultDraws);
             case CLOG ->
                 network.clog(
                         SimulatedNetwork.link(victim.number(), otherServer(victim, faultDraws)),
@@ -155,6 +147,16 @@ final class Nemesis {
                         faultDraws.chance(0.8) ? leader().orElse(other).id() : other.id());
             }
             default -> takeDown(scheduled, victim, faultDraws);
+        }
+    }
+
+    private void stall(SimulatedServer victim, long nanos, Draws faultDraws) {
+        victim.stall(nanos);
+        if (victim.leads() && faultDraws.nextBoolean()) {
+            // The leader is then replaced before its own entries are written.
+            partitions.isolate(victim, nanos / 2);
+        } else if (!victim.leads() && faultDraws.chance(0.8)) {
+            leader().ifPresent(leader -> connectOnlyTo(victim, leader, nanos, faultDraws));
         }
     }
 
