@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * space.
  *
  * <p>{@link #open} verifies the whole newest snapshot unless that is {@linkplain #deferSnapshotVerification deferred},
- * and every snapshot read verifies its blocks. If the newest is
- * corrupt, an older one is used, provided that the log has all later entries; {@link #recovery} reports this.
+ * and every snapshot read verifies its blocks. If the newest is corrupt, an older one is used, provided that the log
+ * has all later entries; {@link #recovery} reports this.
  */
 public final class FileStorage implements Storage {
 
@@ -185,7 +185,7 @@ public final class FileStorage implements Storage {
     /**
      * {@inheritDoc}
      *
-     * <p>Durable when this returns. The files that the repair set aside are deleted at the next start.
+     * <p>Durable when this returns. The corrupt files that were kept during the repair are deleted at the next start.
      */
     @Override
     public void finishRepair() {
@@ -370,8 +370,8 @@ public final class FileStorage implements Storage {
         }
 
         /**
-         * Sets the log segment size; a segment exceeds it to hold a single larger run of entries. Up to two compacted
-         * segments are kept for reuse.
+         * Sets the log segment size; a segment is larger only if a single run of entries does not fit. Up to two
+         * compacted segments are kept for reuse.
          *
          * @param bytes 4 KiB to 1 GiB; default 64 MiB
          */
@@ -401,8 +401,9 @@ public final class FileStorage implements Storage {
 
         /**
          * Sets whether a store with a corrupt log or snapshot opens if the cluster has other voters. The corrupt data
-         * is set aside and the leader replicates it again. Until then the node takes no part in elections
-         * ({@link StoredState#promised}). A store that has lost its term, vote or identity never opens.
+         * is moved to files that end in {@code .damaged}, and the leader replicates the lost entries again. Until then
+         * the node takes no part in elections ({@link StoredState#promised}). A store that has lost its term, vote or
+         * identity never opens.
          *
          * @param repair default true; false to throw a {@link CorruptionException} instead and leave the disk unchanged
          */

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Performs one call of {@link OfflineStore#restoreGroups}, and opens the store only once. Each group is restored in two
- * steps: its snapshot is stored, and then its forced membership is appended. A call that is repeated after a crash
+ * Implements {@link OfflineStore#restoreGroups}, opening the store only once for all groups. Each group is restored in
+ * two steps: its snapshot is stored, and then its forced membership is appended. A call that is repeated after a crash
  * finds out from the store which steps remain.
  */
 final class HostRestore {

@@ -55,7 +55,7 @@ public final class NioDisk implements Disk {
             try {
                 Files.createDirectory(next);
             } catch (FileAlreadyExistsException e) {
-                if (!Files.isDirectory(next)) { // a sibling store may have just created a shared parent
+                if (!Files.isDirectory(next)) { // another store may have just created the same parent
                     throw new NotDirectoryException(next.toString());
                 }
             }
@@ -64,7 +64,8 @@ public final class NioDisk implements Disk {
                 sync(parent);
             }
         }
-        // A sibling, or an earlier call that failed, may have created the nearest existing directory without a sync.
+        // Another store, or an earlier call that failed, may have created the nearest existing directory without
+        // syncing its parent.
         Path holder = above == null ? null : above.getParent();
         if (holder != null && Files.isReadable(holder) && Files.isWritable(holder) && isSameDevice(holder)) {
             sync(holder);
@@ -136,7 +137,7 @@ public final class NioDisk implements Disk {
         } catch (FileAlreadyExistsException e) {
             throw e;
         } catch (FileSystemException | UnsupportedOperationException | ProviderMismatchException e) {
-            return false; // the JDK does not expose the error code; a real failure recurs in the copy
+            return false; // the JDK does not expose the error code; any real failure will recur when the caller copies
         }
     }
 

@@ -65,8 +65,8 @@ public final class OfflineStore {
      * Creates a store from a snapshot. The log starts after the snapshot, which also supplies the term and the current
      * and initial membership; there is no vote. A crash leaves either a complete store or none.
      *
-     * <p>The store lacks votes and later entries. Its node must therefore join under an id that the cluster has never
-     * used, or be the only member of a new cluster.
+     * <p>The store has none of the votes and later entries of the node that exported the snapshot. Its node must
+     * therefore join under an id that the cluster has never used, or be the only member of a new cluster.
      *
      * @param identity the owner of the new store
      * @param snapshot the metadata returned by the export
@@ -112,8 +112,9 @@ public final class OfflineStore {
     }
 
     /**
-     * Creates a {@link SharedFileStorage} with a group for each snapshot. The host is the only member of each, and each starts a
-     * history with a new id. No host can open the store before all groups are in it.
+     * Creates a {@link SharedFileStorage} with a group for each snapshot. The host is the only member of each group,
+     * and each group gets a new history id, as with {@link #forceMembership}. No host can open the store before all
+     * groups are in it.
      *
      * <p>After a crash or a failure, repeat the call: it skips the groups that are done. On a finished store that no host has
      * run, it does nothing.
@@ -170,7 +171,8 @@ public final class OfflineStore {
      *   <li>All other nodes, whether they survived or were presumed lost, must rejoin with empty directories.
      * </ul>
      *
-     * <p>The entry starts a history with a new id, so a node that continued the old history is refused.
+     * <p>The entry gives the cluster a new <em>history id</em>, which identifies its line of log entries. Nodes that
+     * continued under the old id are refused.
      *
      * <p>The term and the entry are durable on return. After a crash, the call can be repeated.
      *

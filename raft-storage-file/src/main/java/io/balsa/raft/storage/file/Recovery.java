@@ -13,7 +13,8 @@ import java.util.Optional;
  *
  * @param founded see {@link #created}
  * @param closed the log ends with the marker of a {@linkplain FileStorage#close clean shutdown}
- * @param slotLost one of the two term and vote slots was invalid, after a crash probably torn, and the other was used
+ * @param slotLost one of the two copies of term and vote was invalid, and the other was used. After a crash, the likely
+ *     cause is a torn write
  * @param segments the number of log segment files
  * @param runs the number of runs of entries read, including superseded ones
  * @param tail the recovery of the log tail
@@ -47,9 +48,9 @@ public record Recovery(
      * @param last the last remaining entry
      * @param promised the last entry before the loss; if unknown, the index is {@link Long#MAX_VALUE} and the term is
      *     an upper bound
-     * @param damage the corruption that this recovery removed; empty if an earlier recovery did
-     * @param setAside the files that this recovery moved aside, or copied before truncating. They are deleted when the
-     *     fully repaired store is next opened
+     * @param damage the corruption that this recovery removed; empty if it was removed at an earlier startup
+     * @param setAside the files in which this recovery saved the removed data. They are deleted when the fully repaired
+     *     store is next opened
      */
     public record Mending(LogPosition last, LogPosition promised, Optional<String> damage, List<String> setAside) {
 

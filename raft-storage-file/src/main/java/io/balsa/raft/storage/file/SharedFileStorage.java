@@ -224,8 +224,8 @@ public final class SharedFileStorage implements HostStorage {
         }
 
         /**
-         * Like {@link FileStorage.Builder#repairFromPeers}. A corrupt log that cannot be repaired keeps the whole store from opening;
-         * a corrupt snapshot, only its group.
+         * Like {@link FileStorage.Builder#repairFromPeers}. If a corrupt log cannot be repaired, the whole store
+         * refuses to open. If a corrupt snapshot cannot, only its group does.
          */
         public Builder repairFromPeers(boolean repair) {
             common.repairFromPeers(repair);

@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  * Read-only access to a store's state, entries and snapshots, with integrity checks. Needs neither a running node nor
  * write permission. Not thread-safe.
  *
- * <p>It reads sequentially with the code that startup uses, and so reaches the same result, except that startup stops
- * at the first corruption and at the newest intact snapshot. It needs a few hundred kilobytes of memory, plus the
- * largest run of entries, plus 20 bytes per run in the log.
+ * <p>It reads sequentially with the code that startup uses, and so reaches the same result. Unlike startup, it
+ * continues past the first corruption and also reads older snapshots. It needs a few hundred kilobytes of memory, plus
+ * the largest run of entries, plus 20 bytes per run in the log.
  *
  * <p>An open inspection prevents a node from starting on the store. A store already {@linkplain #isInUse in use} can be
  * read but not {@linkplain #verify verified}. Its node must run in another process: on most systems, closing a file
@@ -122,7 +122,7 @@ public final class StoreInspection implements AutoCloseable {
         }
     }
 
-    /** Only reads from the disk, and takes the lock if the lock file exists. */
+    /** Opens a store on any disk. It writes nothing, and takes the lock only if the lock file exists. */
     static StoreInspection on(Disk disk) {
         return on(disk, OptionalInt.empty());
     }

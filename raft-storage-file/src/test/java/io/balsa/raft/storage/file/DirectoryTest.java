@@ -135,7 +135,7 @@ class DirectoryTest {
     }
 
     @Test
-    @DisplayName("can be opened by the same storage once the obstacle is gone")
+    @DisplayName("can be opened by the same storage after a failed attempt")
     void mayBeTriedAgain() {
         FileStorage first = FileStorage.open(directory);
         open(first);

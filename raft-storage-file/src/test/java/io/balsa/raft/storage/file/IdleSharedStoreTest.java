@@ -22,7 +22,7 @@ class IdleSharedStoreTest {
             storage.open(identity);
             storage.group(0).open(identity, Membership.ofVoters(List.of(Member.of(1, "a"))));
 
-            synchronized (storage.usable().indexes.get(0)) { // a visit would block
+            synchronized (storage.usable().indexes.get(0)) { // a check that visits the group would block on this lock
                 assertThat(CompletableFuture.supplyAsync(() -> {
                             storage.collect();
                             storage.groupsToCompact();

@@ -56,7 +56,7 @@ class OfflineStoreTest {
     }
 
     @Test
-    @DisplayName("seeds a store from an exported snapshot, and its log continues after that")
+    @DisplayName("creates a store whose log continues after an exported snapshot")
     void seeds() {
         Disk disk = new NioDisk(directory.resolve("seeded"));
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());

@@ -13,7 +13,10 @@ public final class FileNames {
     public static final String IDENTITY = "identity";
     public static final String HARD_STATE = "hard-state";
 
-    /** The name of a shared store's identity until all its groups are restored. No release opens a store without an identity. */
+    /**
+     * The name of a shared store's identity until all its groups are restored. Every release refuses a store without an
+     * identity file, so none can open a partial restore.
+     */
     public static final String RESTORING = IDENTITY + ".restoring";
 
     /** The repair marker. It exists until a leader has replicated the lost entries again. */
@@ -31,19 +34,24 @@ public final class FileNames {
     /** The suffix of a partly received snapshot. Unlike a temporary file, it is kept across restarts. */
     public static final String PART = ".part";
 
-    /** The suffix of a corrupt file that is set aside until the repair ends. */
+    /** The suffix of a corrupt file that is <em>set aside</em>: ignored by recovery, but kept until the repair ends. */
     public static final String SET_ASIDE = ".damaged";
 
     /** The local snapshot that is being written. */
     public static final String LOCAL_SNAPSHOT = "snapshot" + TEMPORARY;
 
-    /** The file that a local snapshot is adding to the pool of file sets. */
+    /**
+     * The file that a local snapshot is adding to the <em>pool</em>, which stores the files of file-set snapshots by
+     * content.
+     */
     public static final String LOCAL_CONTENT = "file" + TEMPORARY;
 
     /** The suffix of a pool file that was found corrupt. */
     public static final String CORRUPT = ".corrupt";
 
-    /** Makes the next start verify the whole snapshot, even if the state machine does not need it. */
+    /**
+     * A marker file that makes the next start verify the whole snapshot, even if the state machine does not need it.
+     */
     public static final String VERIFY = "verify" + TEMPORARY;
 
     private static final Pattern CONTENT = Pattern.compile("file-[0-9a-f]{64}\\.dat");

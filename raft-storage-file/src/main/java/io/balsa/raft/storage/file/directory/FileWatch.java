@@ -20,7 +20,7 @@ public final class FileWatch {
         this.disk = disk;
     }
 
-    /** Watches a file that the store keeps open. Some file systems give a closed file a new key. */
+    /** Starts watching a file. The store must keep it open, because some file systems give a closed file a new key. */
     public void watch(String name) throws IOException {
         disk.fileKey(name).ifPresent(key -> keys.put(name, key));
     }
@@ -30,6 +30,7 @@ public final class FileWatch {
         identityFile = name;
     }
 
+    /** Stops watching a file. */
     public void forget(String name) {
         keys.remove(name);
     }

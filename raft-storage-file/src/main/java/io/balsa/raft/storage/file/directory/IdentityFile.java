@@ -30,8 +30,8 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
     }
 
     /**
-     * Whether the owner is the only voter in the latest membership: that of these entries, else the snapshot's, else
-     * the initial one.
+     * Whether the owner is the only voter. The latest membership entry decides; without one, the snapshot's membership
+     * does, and without a snapshot, the initial one.
      */
     public boolean isSoleVoter(List<LogEntry> memberships, Optional<SnapshotInfo> snapshot) {
         long covered = snapshot.map(SnapshotInfo::index).orElse(0L);
@@ -48,7 +48,7 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
         return new IdentityFile(identity, initialMembership, FileStamp.FILE_SET_FORMAT);
     }
 
-    /** Raises the stored format atomically; durable once the directory is synced. */
+    /** Atomically upgrades the stored format to the one with file sets; durable once the directory is synced. */
     public void upgrade(Disk disk) throws IOException {
         if (format == FileStamp.FILE_SET_FORMAT) {
             return;

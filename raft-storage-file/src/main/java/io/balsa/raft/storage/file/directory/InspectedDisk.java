@@ -28,7 +28,8 @@ public final class InspectedDisk implements ReadOnlyDisk {
     private LongConsumer counter = bytes -> {};
 
     /**
-     * Wraps a disk without accessing it. The list holds the final names of the files that still have temporary ones.
+     * Wraps a disk without accessing it. {@code unpublished} holds the final names of the files that still have
+     * temporary names.
      */
     public InspectedDisk(Disk disk, List<String> unpublished, boolean inUse) {
         this.disk = disk;

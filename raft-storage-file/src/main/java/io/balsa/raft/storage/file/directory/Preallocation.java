@@ -32,19 +32,19 @@ public final class Preallocation {
         return Math.min(FIRST_BYTES, segmentBytes);
     }
 
-    /** The space held back for writes in flight when the disk fills. */
+    /** The space reserved for writes in flight when the disk fills. */
     public static long reserve(long segmentBytes) {
         return Math.min(RESERVE_BYTES, segmentBytes);
     }
 
-    /** The space held back for one group's {@linkplain #mayUseElectionReserve no-op and membership entries}. */
+    /** The space reserved for one group's {@linkplain #mayUseElectionReserve no-op and membership entries}. */
     public static long electionReserve(long segmentBytes) {
         return reserve(segmentBytes) / 16;
     }
 
     /**
-     * Whether a node accepts this run even on a full disk. That holds for no-op and membership entries; a new leader
-     * must commit an entry before it serves reads.
+     * Whether this run may be appended even on a full disk. No-op and membership entries may, because a new leader must
+     * commit an entry before it serves reads.
      */
     public static boolean mayUseElectionReserve(EntryRun run) {
         return run.kind() == EntryKind.NO_OP || run.kind() == EntryKind.MEMBERSHIP;

@@ -6,8 +6,8 @@ import io.balsa.raft.storage.file.io.DiskFullException;
 import java.io.IOException;
 
 /**
- * A file of zeros that holds disk space back, to be released when the disk fills (ADR 84). Recovery ignores its
- * contents. Thread-safe.
+ * A file of zeros that reserves disk space, to be released when the disk fills (ADR 84). Recovery ignores its contents.
+ * Thread-safe.
  */
 public final class Reserve {
 
@@ -26,7 +26,10 @@ public final class Reserve {
         this.bytes = bytes;
     }
 
-    /** The reserve for leaders' first entries. It outlives a close, because another program may take any space that is released. */
+    /**
+     * The reserve for a new leader's first entries. The file is kept when the store closes, because another program
+     * could take the space.
+     */
     public static Reserve forElections(Disk disk, long bytes) throws IOException {
         Reserve reserve = new Reserve(disk, FileNames.ELECTION_RESERVE, bytes);
         if (disk.list().contains(reserve.name)) {
@@ -65,7 +68,7 @@ public final class Reserve {
         return shrinkTo(0);
     }
 
-    /** Releases a part for a snapshot, and returns whether anything was left. */
+    /** Releases part of the reserve for a snapshot. Returns false if the reserve was already used up. */
     public synchronized boolean lend() throws IOException {
         return shrinkTo(held - SNAPSHOT_STEP_BYTES);
     }

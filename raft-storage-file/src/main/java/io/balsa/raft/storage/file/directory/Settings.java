@@ -1,4 +1,4 @@
 package io.balsa.raft.storage.file.directory;
 
-/** The settings of a store. The storages' builders document them. */
+/** The settings of a store. {@code FileStorage.Builder} documents them. */
 public record Settings(int segmentBytes, int snapshotsToKeep, boolean repairFromPeers, long scrubBytesPerSecond) {}

@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the read errors of one file into corruption (ADR 85): a block that fails twice reads as filler, which no
- * checksum accepts. The caller must verify what it reads, and never write the filler back. Not thread-safe.
+ * Turns the read errors of one file into corruption (ADR 85): a block that cannot be read on a second attempt is
+ * returned as filler bytes, which fail every checksum. The caller must verify what it reads, and never write the filler
+ * back. Not thread-safe.
  */
 public final class BadBlocks {
 

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates {@link CorruptionException}s. That class is exported but its constructor is not API, so it hands the constructor
- * to this one when it is initialized.
+ * Creates {@link CorruptionException}s from the internal packages. That class is exported and its constructor is
+ * private, so its static initializer registers the constructor here.
  */
 public record Corruption(Disk disk, String file, long offset, long index, String problem, String remedy) {
 
@@ -25,7 +25,10 @@ public record Corruption(Disk disk, String file, long offset, long index, String
         constructor = exceptionConstructor;
     }
 
-    /** Corruption that makes the log unreadable from this index on, or with index 0, corruption of another essential file. */
+    /**
+     * Corruption that makes the log unreadable from this index on. Index 0 means that another essential file is
+     * corrupt.
+     */
     public static CorruptionException of(Disk disk, String file, long offset, long index, String problem) {
         return new Corruption(disk, file, offset, index, problem, REMEDY).toException();
     }

@@ -18,8 +18,9 @@ import java.util.Optional;
 /**
  * The file locks of this process. Thread-safe.
  *
- * <p>POSIX drops a process's lock when the process closes <em>any</em> descriptor of the file. So a file that is locked
- * here is never opened again, and a channel that finds the file locked elsewhere in the JVM is never closed (ADR 0053).
+ * <p>POSIX drops a process's lock when the process closes <em>any</em> descriptor of the file. This class therefore
+ * never reopens a file that it has locked, and never closes a channel whose file is locked by other code in the JVM
+ * (ADR 0053).
  */
 public final class FileLocks {
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A directory that is opened for inspection and needs no write permission. Its lock is shared: it keeps nodes out, but
- * allows other inspections.
+ * A directory that is opened for inspection and needs no write permission. Its lock is shared: it prevents a node from
+ * starting, but allows other inspections.
  */
 public record ReadOnlyDirectory(Path directory) implements ReadOnlyDisk {
 

@@ -100,8 +100,8 @@ public final class Examination {
     }
 
     /**
-     * A running node reuses compacted segments, so a segment that has disappeared may have shown a false end of the
-     * log.
+     * Throws if a running node has removed one of these segments. It reuses their files, so the end of the log that was
+     * read there may be wrong.
      */
     private void requireStillThere(List<String> segments) throws IOException {
         if (disk.isInUse() && !disk.list().containsAll(segments)) {

@@ -85,7 +85,7 @@ final class HardStateFile implements Closeable {
                 long at = (long) slotIndex * SLOT_DISTANCE;
                 decode(slotIndex, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
                         .ifPresent(slots::add);
-                if (!bad.isEmpty()) { // unlike a torn slot, an unreadable one may hold a vote that was sent
+                if (!bad.isEmpty()) { // unlike a torn slot, an unreadable one may hold a vote that a peer has received
                     throw Corruption.of(disk, FileNames.HARD_STATE, at, 0, "a term and vote slot cannot be read");
                 }
             }
@@ -136,7 +136,7 @@ final class HardStateFile implements Closeable {
     void repair(long durableLog) throws IOException {
         logSynced = durableLog;
         newest = new Slot(newest.slotIndex, newest.version, newest.state, durableLog);
-        write(newest); // in place and first: the other slot may hold the only durable copy
+        write(newest); // this slot first, because the other may hold the only durable copy
         replaceOlder(newest.version, newest.state, durableLog);
     }
 

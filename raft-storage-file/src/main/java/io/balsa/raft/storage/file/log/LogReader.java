@@ -57,7 +57,7 @@ public final class LogReader implements Closeable {
         bases.add(base);
     }
 
-    /** Forgets the segments before the one that begins at this log offset. */
+    /** Closes and stops tracking the segments before the one that begins at this log offset. */
     synchronized void dropSegmentsBefore(long base) throws IOException {
         bases.headSet(base).clear();
         for (long open : openFiles.keys()) {

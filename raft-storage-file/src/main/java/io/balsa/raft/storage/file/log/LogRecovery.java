@@ -31,7 +31,7 @@ final class LogRecovery {
     private final SegmentScan.Memory memory = new SegmentScan.Memory();
     private final List<SegmentHeader> entered = new ArrayList<>(); // the segments replayed, fully or in part
     private boolean complete; // the log was replayed without corruption
-    private boolean continued; // the last record leads to the next segment
+    private boolean continued; // the last record is a CONTINUED record
     private long end;
     private long endOfTornTail;
     private int chain;
@@ -40,7 +40,7 @@ final class LogRecovery {
     private long runs;
     private int tornRuns;
     private boolean closed;
-    private boolean unreadableEnd; // the record at the end may have been acknowledged, so it is no torn write
+    private boolean unreadableEnd; // the last record is unreadable and may have been acknowledged
 
     /** Prepares the recovery of a log that, according to the hard state, was durable up to {@code synced}. */
     LogRecovery(Disk disk, NodeIdentity identity, long synced) {

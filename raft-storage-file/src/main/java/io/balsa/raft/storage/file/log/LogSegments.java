@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The log's segment files. The last is the active one, which takes the appends. Not thread-safe. */
+/** The log's segment files. The last is the active one, to which records are appended. Not thread-safe. */
 final class LogSegments {
 
     private final Disk disk;

@@ -175,9 +175,9 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Starts the next segment. The segment is made durable, then the CONTINUED record that leads to it, and only then
+     * Starts the next segment. The segment is made durable, then the CONTINUED record that points to it, and only then
      * is it written to. Recovery can therefore treat a CONTINUED record without its segment as corruption, and likewise
-     * records in a segment that no such record leads to.
+     * records in a segment that no CONTINUED record points to.
      *
      * @throws DiskFullException if the disk is too full for the segment and the record; the log is unchanged
      */

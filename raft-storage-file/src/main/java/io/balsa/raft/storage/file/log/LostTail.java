@@ -5,10 +5,10 @@ import io.balsa.raft.storage.LogPosition;
 import java.util.Optional;
 
 /**
- * Works out how far a corrupt log reached, from the records beyond the corruption, which it visits in offset order.
+ * Determines the last entry that a corrupt log had. It visits the records after the corruption in offset order.
  *
- * <p>The last entry is known if an intact run follows the corruption, and nothing unaccounted for after that run is
- * known to have been durable. Otherwise the last run may itself be lost.
+ * <p>The last intact run holds that entry, unless the log was durable beyond the records that could be read. In that
+ * case a later run may be lost, and the last entry is unknown.
  */
 final class LostTail implements SegmentScan.Visitor {
 
@@ -17,7 +17,7 @@ final class LostTail implements SegmentScan.Visitor {
     private long synced;
     private long hardStateVersion;
 
-    /** Starts at the end of the intact prefix, which shows that the log was durable up to this log offset. */
+    /** Creates a visitor for a log that is known to have been durable up to this log offset. */
     LostTail(long synced) {
         this.synced = synced;
     }
@@ -35,7 +35,7 @@ final class LostTail implements SegmentScan.Visitor {
         }
     }
 
-    /** Bytes before this log offset are unreadable, so they may have held durable records. */
+    /** Records that bytes up to this log offset are unreadable. They may have held durable records. */
     void mayReach(long offset) {
         synced = Math.max(synced, offset);
     }

@@ -27,7 +27,7 @@ import java.util.Optional;
  * @param promised the last entry before the loss
  */
 public record RepairMarker(LogPosition promised, Phase phase) {
-    /** The operation in progress on the log. */
+    /** The step that the repair has reached. Only a {@code WRITABLE} log may be appended to. */
     enum Phase {
         WRITABLE,
         TRUNCATING,
@@ -43,7 +43,10 @@ public record RepairMarker(LogPosition promised, Phase phase) {
         return phase != Phase.WRITABLE;
     }
 
-    /** The position to record if the former end of the log is unknown. It is ahead of every entry of this term. */
+    /**
+     * The position to record if the former end of the log is unknown. It is more up-to-date than every entry of this
+     * term.
+     */
     static LogPosition unknownEndIn(long term) {
         return new LogPosition(Long.MAX_VALUE, term);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rereads the finished log segments and the newest snapshot in small steps, to find latent corruption. A finding is
- * reported at every step until its file is gone. One thread calls it, concurrently with the writers.
+ * reported at every step until its file is deleted or replaced. One thread calls it, concurrently with the writers.
  */
 public final class Scrubber implements Closeable {
 
@@ -45,7 +45,7 @@ public final class Scrubber implements Closeable {
     private boolean snapshotRead; // whether this round has reached the snapshot
     private Optional<Found> found = Optional.empty();
 
-    /** Corruption in a snapshot or, if that is empty, in a segment. */
+    /** Corruption in the given snapshot, or in the segment if {@code snapshot} is empty. */
     private record Found(CorruptionException corruption, long segment, Optional<LogPosition> snapshot) {}
 
     Scrubber(Disk disk, NodeIdentity identity, StoredLog log, Snapshots snapshots, long bytesPerSecond) {

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads a segment sequentially through a window. Writes nothing. Not thread-safe. */
+/** Reads a segment sequentially through a read buffer, the <em>window</em>. Writes nothing. Not thread-safe. */
 final class SegmentScan implements Closeable {
 
     private static final int FIRST_WINDOW_BYTES = 16 * 1024;

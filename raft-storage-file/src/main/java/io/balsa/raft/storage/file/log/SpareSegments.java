@@ -14,10 +14,13 @@ import java.util.Deque;
  */
 final class SpareSegments {
 
-    /** One spare would do if a snapshot came once per segment; the second covers a late snapshot. */
+    /** One spare is enough with one snapshot per segment. The second is for when a snapshot is late. */
     private static final int MAX_SPARES = 2;
 
-    /** Under its temporary name, this segment would look like part of an interrupted store creation. */
+    /**
+     * The first segment is never kept: under its temporary name, it would look like part of an interrupted store
+     * creation.
+     */
     private static final String NEVER_KEPT = FileNames.segment(0);
 
     private final Disk disk;
@@ -47,7 +50,9 @@ final class SpareSegments {
         return true;
     }
 
-    /** Never keeps this segment or an earlier one: a write to part of a bad block would fail. */
+    /**
+     * Excludes this corrupt segment and all earlier ones from reuse, because a write to part of a bad block would fail.
+     */
     synchronized void exclude(String segment) {
         excludedThrough = Math.max(excludedThrough, FileNames.baseOf(segment));
     }
@@ -59,8 +64,8 @@ final class SpareSegments {
     }
 
     /**
-     * Renames a spare to this segment's temporary name, durably. If a crash brought its old name back after it was
-     * overwritten, it would look like a corrupt segment.
+     * Renames a spare to this segment's temporary name, durably. Otherwise a crash could restore its old name after it
+     * was overwritten, and it would look like a corrupt segment.
      *
      * @return false if there is no spare
      */

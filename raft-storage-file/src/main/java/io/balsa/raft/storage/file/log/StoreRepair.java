@@ -20,7 +20,7 @@ import java.util.Optional;
  * Prepares a store with a corrupt log or snapshot for repair by a leader. The log is truncated at the corruption, or
  * restarted after the newest intact snapshot, and a {@linkplain RepairMarker marker} records how far it reached. Until
  * it has caught up, the node {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in elections}.
- * Removed data is set aside, and deleted only when the repair has ended.
+ * Removed data is <em>set aside</em> in files that recovery ignores, and deleted only when the repair has ended.
  *
  * <p>It can be repeated after a crash at any point, because the marker is durable before the log is changed.
  */
@@ -86,7 +86,7 @@ final class StoreRepair {
     }
 
     /**
-     * Sets the intact log and all snapshots aside, unless no other voter could replace them.
+     * Sets the intact log and all snapshots aside. Does nothing on a sole voter, which has no peer to replace them.
      *
      * @return the files that were set aside
      */
@@ -106,7 +106,10 @@ final class StoreRepair {
         return List.copyOf(setAside);
     }
 
-    /** Finishes a discard that a crash interrupted, whose remains would look like corruption or like a usable snapshot. */
+    /**
+     * Finishes a discard that a crash interrupted. Its leftover files would look like corruption or like a usable
+     * snapshot.
+     */
     void resumeDiscard() throws IOException {
         if (earlier.isPresent() && earlier.get().phase() == RepairMarker.Phase.DISCARDING) {
             discard(earlier.get());
@@ -114,7 +117,8 @@ final class StoreRepair {
     }
 
     /**
-     * Marks as finished a truncation that a crash interrupted. Call it once the log has recovered, before any append.
+     * If a crash interrupted a truncation, marks it as finished. Call it after the log has recovered and before any
+     * append.
      */
     void finishEarlier() throws IOException {
         if (earlier.isPresent() && earlier.get().isInProgress()) {
@@ -136,7 +140,7 @@ final class StoreRepair {
 
     /**
      * The position for the marker. If an earlier truncation is unfinished, nothing was appended since, so its position
-     * stands. Otherwise the more up-to-date of the earlier position and the log's last entry applies.
+     * still applies. Otherwise the more up-to-date of the earlier position and the log's last entry applies.
      */
     private LogPosition promisedBy(LogRemains remains) {
         LogPosition known = remains.last().orElse(RepairMarker.unknownEndIn(currentTerm()));
@@ -149,7 +153,7 @@ final class StoreRepair {
     private boolean isSoleVoter(LogSummary log, Optional<SnapshotInfo> newest) {
         LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
-            return false; // a log under repair had other voters, but may have lost the entry that names them
+            return false; // a repair implies other voters, even if their membership entry is lost
         }
         return identity.isSoleVoter(log.memberships(), newest);
     }
@@ -168,7 +172,7 @@ final class StoreRepair {
 
     /**
      * Replaces the log with an empty one. It begins at an offset that the old log never reached, so that no old record
-     * can pass for a new one.
+     * can be mistaken for a new one.
      *
      * @param after the last entry of the newest intact snapshot
      */

@@ -18,7 +18,7 @@ public final class StoredLog implements Closeable {
     private final LogReader reader;
     private final LogSegments segments;
     private final LogWriter writer;
-    private LogPosition base; // compaction may since have moved the start further
+    private LogPosition base; // as of opening or the last restart of the log; compaction does not update it
 
     private StoredLog(RecoveredLog log, LogReader reader, LogSegments segments, LogWriter writer) {
         this.index = log.index();

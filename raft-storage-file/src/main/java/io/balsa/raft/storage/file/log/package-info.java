@@ -1,8 +1,9 @@
 /**
  * Internal: the log and hard state of a single group (formats 1 and 2), and their recovery and repair.
  *
- * <p>A <em>log offset</em> addresses a byte across all segments: it is the segment's base plus the position in its file.
- * A record's <em>chain value</em> is its header checksum, which the next record repeats.
+ * <p>A <em>log offset</em> addresses a byte across all segments: it is the segment's base plus the position in its
+ * file. A record's <em>chain value</em> is its header checksum, which the next record repeats. A log is
+ * <em>restarted</em> when all its entries are dropped, so that it begins after a snapshot.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file.log;

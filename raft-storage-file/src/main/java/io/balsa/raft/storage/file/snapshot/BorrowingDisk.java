@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The disk that snapshots are written to. A write that finds it full asks the store to release reserved space, and
- * retries (ADR 84).
+ * The disk that snapshots are written to. When it is full, a write borrows from the store's reserved space and retries
+ * (ADR 84).
  */
 record BorrowingDisk(Disk disk, Lender lender) implements Disk {
 
@@ -31,7 +31,7 @@ record BorrowingDisk(Disk disk, Lender lender) implements Disk {
                     throw e;
                 }
                 if (!lender.freeSpace()) {
-                    return allocation.run(); // the log thread's probe for space may have filled the disk briefly
+                    return allocation.run(); // the log thread's check for free space may have filled the disk briefly
                 }
             }
         }

@@ -26,7 +26,7 @@ final class FilePool {
     private volatile boolean used;
     private boolean anySetAside;
 
-    /** A pool whose store needs no format upgrade and is abandoned at the first failure. */
+    /** A pool whose store needs no format upgrade and is not used again after a failure. */
     FilePool(Disk disk) {
         this(disk, () -> {}, disk::syncDirectory);
     }
@@ -37,7 +37,9 @@ final class FilePool {
         this.syncDirectory = syncDirectory;
     }
 
-    /** Raises the store's format. Call it before writing a file set, which an older release would delete as corrupt. */
+    /**
+     * Upgrades the store's format. Call it before writing a file set, which an older release would delete as corrupt.
+     */
     synchronized void prepare() throws IOException {
         if (!used) {
             upgradeFormat.run();
@@ -90,7 +92,7 @@ final class FilePool {
         }
     }
 
-    /** Fails if a file that this draft shares with an older snapshot was set aside after the draft had adopted it. */
+    /** Throws if the draft reuses a file of an older snapshot that has since been found corrupt and set aside. */
     synchronized void requireFilesOf(String draft) throws IOException {
         if (!anySetAside) {
             return;
@@ -122,8 +124,9 @@ final class FilePool {
     }
 
     /**
-     * Sets a corrupt file aside. Keeping it lets {@link FileSetWriter} recognise a database file that is a link to it, which
-     * would otherwise get valid checksums in the next snapshot.
+     * Renames a corrupt file so that no snapshot uses it. It is kept so that {@link FileSetWriter} can recognise a
+     * database file that is a link to it. The next snapshot would otherwise store the corrupt content with valid
+     * checksums.
      */
     synchronized void setAside(String name, long offset) throws IOException {
         if (!FileNames.isContent(name)) {

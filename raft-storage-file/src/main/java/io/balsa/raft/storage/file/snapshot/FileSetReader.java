@@ -16,7 +16,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads a file set as its stream. It holds every file open, so a transfer outlives the deletion of its snapshot. */
+/**
+ * Reads a file set as its stream. It holds every file open, so a transfer can continue after its snapshot is deleted.
+ */
 final class FileSetReader extends StoredSnapshot {
 
     private static final long NONE = -1;

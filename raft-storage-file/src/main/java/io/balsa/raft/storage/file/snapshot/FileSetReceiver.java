@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class FileSetReceiver implements DraftWriter {
 
     /**
-     * Bounds how far one write skips ahead. A leader that sees no progress compacts the entries that this node needs
-     * next.
+     * Limits how much existing content one write verifies and skips, so that this node replies regularly. A leader that
+     * sees no progress compacts the entries that this node needs next.
      */
     static final long MAX_SKIP_BYTES = 64L << 20;
 

@@ -34,7 +34,10 @@ final class IncomingFile implements Closeable {
     private PoolOutput out;
     private long offset;
 
-    /** Begins the file. {@code present} lists the directory, and {@link #finish} adds to it. */
+    /**
+     * Starts receiving the file. {@code present} holds the names of the directory's files, and {@link #finish} adds to
+     * it.
+     */
     IncomingFile(Disk disk, FilePool pool, FileManifest.Entry entry, Set<String> present) throws IOException {
         this.disk = disk;
         this.pool = pool;
@@ -69,7 +72,7 @@ final class IncomingFile implements Closeable {
         boolean intact = FilePool.readBlock(file, entry, offset, block);
         if (source == Source.EARLIER_TRANSFER) {
             if (intact) {
-                append(block); // after a failed sync it may be only in the page cache, and marked clean
+                append(block); // rewrite it: after a failed sync it may be only in the page cache
             } else {
                 source = Source.SENDER;
             }

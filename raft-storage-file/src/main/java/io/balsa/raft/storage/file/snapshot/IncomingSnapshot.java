@@ -55,7 +55,7 @@ final class IncomingSnapshot implements DraftWriter {
         pool.prepare();
         ManifestFile.write(disk, name, header, manifest);
         pool.sync();
-        pool.collect(disk.list(), 0); // only now is it known which files of an abandoned transfer are useful
+        pool.collect(disk.list(), 0); // the manifest shows which files of an abandoned transfer are still needed
         return new FileSetReceiver(disk, pool, header.info(), manifest);
     }
 

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a file sequentially, syncing periodically so that the final sync does not delay the log's. Not thread-safe.
+ * Writes a file sequentially, syncing periodically so that the final sync does not delay the log's syncs. Not
+ * thread-safe.
  */
 final class PoolOutput {
 

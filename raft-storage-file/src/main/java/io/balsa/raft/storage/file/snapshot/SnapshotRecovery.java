@@ -20,8 +20,8 @@ import java.util.Optional;
 public final class SnapshotRecovery {
 
     /**
-     * The bytes that are verified even if verification is deferred, because every startup reads the library's state
-     * there.
+     * The number of leading bytes that are verified even if verification is deferred. They hold the library's own
+     * state, which every startup reads.
      */
     static final int PREFIX_BYTES = 256 * 1024;
 
@@ -42,8 +42,8 @@ public final class SnapshotRecovery {
     }
 
     /**
-     * Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. Of a snapshot at or
-     * below {@code resumeIndex}, only the prefix is verified, unless corruption was found earlier. The scrubber reads
+     * Lists the snapshots and verifies them, newest first, until one is intact. Writes nothing. If a snapshot ends at
+     * or below {@code resumeIndex} and no corruption was found earlier, only its prefix is verified. The scrubber reads
      * the rest.
      */
     public void find(List<String> files, long resumeIndex) throws IOException {

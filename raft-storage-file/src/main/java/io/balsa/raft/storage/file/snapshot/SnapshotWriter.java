@@ -33,7 +33,7 @@ final class SnapshotWriter implements DraftWriter {
     /**
      * Creates the file and writes the header.
      *
-     * @param header has the size and checksum only if they are already known
+     * @param header its size and checksum are 0 unless they are already known
      */
     static SnapshotWriter create(Disk disk, String name, SnapshotHeader header) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(disk.create(name), header);

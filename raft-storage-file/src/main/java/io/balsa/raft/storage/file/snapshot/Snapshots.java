@@ -30,10 +30,13 @@ public final class Snapshots implements Closeable {
     /** The store that contains the snapshots. */
     public interface Owner {
 
-        /** Releases some of the disk space that the store holds back, and returns false if there is none left. */
+        /** Releases some of the disk space that the store has reserved, and returns false if there is none left. */
         boolean freeSpace() throws IOException;
 
-        /** Makes older releases refuse the store, at the latest when the snapshots' directory is next synced. */
+        /**
+         * Upgrades the store's format, so that releases without file sets refuse it. Durable at the next sync of the
+         * snapshots' directory.
+         */
         void allowFileSets() throws IOException;
     }
 
@@ -52,7 +55,7 @@ public final class Snapshots implements Closeable {
     private volatile @Nullable IOException directoryFailure;
 
     /**
-     * Takes over a directory's snapshots.
+     * Manages the snapshots in this directory.
      *
      * @param kept how many of the newest to keep
      * @param published the existing snapshots
@@ -249,7 +252,7 @@ public final class Snapshots implements Closeable {
         return directoryFailure == null;
     }
 
-    /** Fails every call on the store after a failed directory sync, so that its node stops. */
+    /** Throws if a directory sync has failed. The store checks this in every call, so that its node stops. */
     public void requireUsable() {
         try {
             requireSoundDirectory();
@@ -281,7 +284,10 @@ public final class Snapshots implements Closeable {
         }
     }
 
-    /** Records corruption on disk, so that a startup that would verify only the first blocks notices it. */
+    /**
+     * Records on disk that corruption was found. The next startup might otherwise verify only the first blocks and miss
+     * it.
+     */
     private synchronized void recordCorruption(CorruptionException corruption) {
         if (closed) {
             return;

@@ -97,7 +97,7 @@ class CompactionTest {
         assertThatThrownBy(() -> storage.read(3, 5, 1000)).hasMessageContaining("the log begins at entry 4");
         storage.compact(5);
         assertThat(segments(disk)).hasSize(1);
-        assertThat(entries(storage, 5, 5)).as("is in the last segment").hasSize(1);
+        assertThat(entries(storage, 5, 5)).as("the entry in the active segment").hasSize(1);
     }
 
     @Test
@@ -164,7 +164,7 @@ class CompactionTest {
 
         install(storage, new LogPosition(5, 2));
 
-        assertThat(segments(disk)).as("the old segments are gone").hasSize(1);
+        assertThat(segments(disk)).as("the old segments were deleted").hasSize(1);
         storage.append(run(6, 2, "new"));
         storage.close();
         StoredState state = open(repairingStorage(disk));

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A power cut at any operation")
+@DisplayName("A power cut or other failure at any disk operation")
 class CrashEnumerationTest {
 
     private static final int DRAWS = 4;
@@ -68,7 +68,7 @@ class CrashEnumerationTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("is survived while snapshots are taken, received and installed, and the log is compacted")
+    @DisplayName("loses no synced data while snapshots are taken, received and installed, and the log is compacted")
     void everyOperationWithSnapshots(Crash mode) {
         int crashes = enumerate(FaultyDisk::new, Workload::snapshots, mode, this::recoverAndAppend);
 
@@ -78,7 +78,7 @@ class CrashEnumerationTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("is survived while segment files are reused")
+    @DisplayName("loses no synced data while segment files are reused")
     void everyOperationWithReusedSegments(Crash mode) {
         int crashes = enumerate(FaultyDisk::new, Workload::reusing, mode, this::recoverAndAppend);
 
@@ -107,7 +107,7 @@ class CrashEnumerationTest {
     @Tag("soak")
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    @DisplayName("is survived in random scripts")
+    @DisplayName("loses no synced data in random scripts")
     void everyOperationOfRandomScripts(long seed) {
         for (Crash mode : Crash.values()) {
             enumerate(FaultyDisk::new, workload -> workload.random(new Random(seed)), mode, this::recoverAndAppend);
@@ -117,7 +117,7 @@ class CrashEnumerationTest {
     @Tag("soak")
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    @DisplayName("is survived in random scripts with snapshots")
+    @DisplayName("loses no synced data in random scripts with snapshots")
     void everyOperationOfRandomSnapshots(long seed) {
         for (Crash mode : Crash.values()) {
             enumerate(
@@ -129,7 +129,7 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("exposes a disk that ignores file syncs")
+    @DisplayName("makes this test fail on a disk that ignores file syncs")
     void noticesADiskThatIgnoresForce() {
         assertThatThrownBy(() -> enumerate(
                         () -> new FaultyDisk().ignoringForce(),
@@ -140,7 +140,7 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("exposes a disk that ignores directory syncs")
+    @DisplayName("makes this test fail on a disk that ignores directory syncs")
     void noticesADiskThatIgnoresDirectorySyncs() {
         assertThatThrownBy(() -> enumerate(
                         () -> new FaultyDisk().ignoringDirectorySync(),
@@ -151,7 +151,7 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("replaced by an I/O error stops the storage and loses no synced data")
+    @DisplayName("stops the storage and loses no synced data, if it is an I/O error")
     void everyOperationFails() {
         FaultyDisk intact = new FaultyDisk();
         new Workload(intact).script();
@@ -172,7 +172,7 @@ class CrashEnumerationTest {
     }
 
     @Test
-    @DisplayName("replaced by an I/O error loses no synced data or committed snapshot")
+    @DisplayName("loses no synced data or committed snapshot, if it is an I/O error")
     void everyOperationWithSnapshotsFails() {
         FaultyDisk intact = new FaultyDisk();
         new Workload(intact).snapshots();

@@ -96,8 +96,8 @@ class ExhaustiveCorruptionTest {
                 closed("closed, with snapshots", ofSnapshots, snapshots),
                 notClosed("not closed", ofLog, log),
                 notClosed("not closed, with snapshots", ofSnapshots, snapshots),
-                closed("closed, in a file that was used before", ofReused, reused),
-                notClosed("not closed, in a file that was used before", ofReused, reused));
+                closed("closed, in a reused file", ofReused, reused),
+                notClosed("not closed, in a reused file", ofReused, reused));
     }
 
     private static Sample closed(String name, Workload script, FaultyDisk disk) {
@@ -154,7 +154,7 @@ class ExhaustiveCorruptionTest {
                 });
             }
         }
-        counts.print(sample, "cut short");
+        counts.print(sample, "truncated");
         assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
         assertThat(counts.repaired).isGreaterThan(500);
     }
@@ -215,6 +215,8 @@ class ExhaustiveCorruptionTest {
             counts.unknown += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
         }
         FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));
-        assertThat(open(repairingStorage(again))).as("twice, " + what).isEqualTo(found);
+        assertThat(open(repairingStorage(again)))
+                .as("after a second recovery, " + what)
+                .isEqualTo(found);
     }
 }

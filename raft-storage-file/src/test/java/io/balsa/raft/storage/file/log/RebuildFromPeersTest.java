@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rebuilds a quarantined database on real threads and files. */
+/** Rebuilds a database from its peers after its state has diverged, on real threads and files. */
 @Tag("long")
 @Timeout(30)
 final class RebuildFromPeersTest {

@@ -47,7 +47,7 @@ class RecoveryCrashTest {
     @Tag("soak")
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Crash.class)
-    @DisplayName("is survived with snapshots, including one that the recovery installs")
+    @DisplayName("loses no synced data with snapshots, including one that the recovery installs")
     void everyOperationOfTheRecoveryOfSnapshots(Crash mode) {
         everyOperationOfTheRecovery(mode, Workload::snapshots);
     }
@@ -55,7 +55,7 @@ class RecoveryCrashTest {
     @Tag("soak")
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Crash.class)
-    @DisplayName("is survived with reused segment files")
+    @DisplayName("loses no synced data with reused segment files")
     void everyOperationOfTheRecoveryOfReusedSegments(Crash mode) {
         everyOperationOfTheRecovery(mode, Workload::reusing);
     }
@@ -73,7 +73,9 @@ class RecoveryCrashTest {
             cutRecoveryEverywhere(workload, disk.crash(mode, seededRandom(operation)), mode, what);
         }
         assertThat(crashes - before).as("operations of the script").isGreaterThan(80);
-        assertThat(cutsOfRecoveries - cutsBefore).as("cuts of recoveries").isGreaterThan(200 * Crash.values().length);
+        assertThat(cutsOfRecoveries - cutsBefore)
+                .as("power cuts during recovery")
+                .isGreaterThan(200 * Crash.values().length);
     }
 
     @Test

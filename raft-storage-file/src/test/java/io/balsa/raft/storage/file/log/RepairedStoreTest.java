@@ -127,7 +127,7 @@ class RepairedStoreTest {
     }
 
     @Test
-    @DisplayName("keeps the corrupt files until the lost entries are back, and then deletes them")
+    @DisplayName("keeps the corrupt files until the lost entries are appended again, and then deletes them")
     void isRepaired() {
         FaultyDisk disk = store();
         byte[] before = disk.bytes(FIRST_SEGMENT).clone();
@@ -306,7 +306,7 @@ class RepairedStoreTest {
     }
 
     @Test
-    @DisplayName("remembers that a repair of unknown extent has ended, and then deletes what it set aside")
+    @DisplayName("records that a repair of unknown extent has ended, and then deletes the corrupt files")
     void finishedRepair() {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), 20);
@@ -410,7 +410,9 @@ class RepairedStoreTest {
                     .as(what)
                     .isEqualTo(allOrNone(found));
             FaultyDisk twice = crashed.crash(Crash.LOSE_ALL, new Random(0));
-            assertThat(open(repairingStorage(twice))).as("twice, " + what).isEqualTo(found);
+            assertThat(open(repairingStorage(twice)))
+                    .as("after a second recovery, " + what)
+                    .isEqualTo(found);
             if (done.isPresent()) {
                 return operation;
             }

@@ -101,9 +101,13 @@ class ScrubTest {
 
         assertThat(damage.finding()).contains(FIRST_SEGMENT).contains("byte " + SegmentHeader.BYTES);
         assertThat(damage.lastIndex()).isEqualTo(1);
-        assertThat(storage.scrub().damage()).as("until it is gone").hasValue(damage);
+        assertThat(storage.scrub().damage())
+                .as("still reported before compaction")
+                .hasValue(damage);
         take(storage, COVERED, 100_000);
-        assertThat(storage.scrub().damage()).as("until it is gone").hasValue(damage);
+        assertThat(storage.scrub().damage())
+                .as("still reported before compaction")
+                .hasValue(damage);
         storage.compact(damage.lastIndex());
         assertThat(scrubbed()).isEmpty();
     }

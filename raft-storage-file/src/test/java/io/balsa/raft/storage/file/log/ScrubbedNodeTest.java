@@ -128,7 +128,8 @@ class ScrubbedNodeTest {
                 RaftNode node = node(network, counter, false)) {
             node.start();
             node.awaitLeader().join();
-            await().atMost(TIMEOUT).until(() -> node.status().membershipIndex() > 0); // the node's last own entry
+            await().atMost(TIMEOUT)
+                    .until(() -> node.status().membershipIndex() > 0); // the last entry that the node appends by itself
             node.propose(new byte[10]).join();
             node.snapshots().trigger().join();
             Path corrupt = files(FileNames::isSnapshot).get(0);

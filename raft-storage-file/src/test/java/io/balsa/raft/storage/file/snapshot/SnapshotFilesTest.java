@@ -87,7 +87,7 @@ class SnapshotFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 5, 16})
-    @DisplayName("are kept in the configured number, which may change at a restart")
+    @DisplayName("are retained up to the configured count, which may change at a restart")
     void keepTheConfiguredNumber(int count) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.builder(disk).snapshotsToKeep(count).build();
@@ -106,7 +106,7 @@ class SnapshotFilesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 17})
-    @DisplayName("must be kept in a number from 1 to 16")
+    @DisplayName("have a retention count of 1 to 16")
     void refuseAnInvalidNumber(int count) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> FileStorage.builder(new FaultyDisk()).snapshotsToKeep(count))
