@@ -46,7 +46,7 @@ final class HostRestore {
             int done = countRestored(store);
             if (disk.list().contains(FileNames.IDENTITY)) {
                 if (done < snapshots.size()) {
-                    throw otherStore("it lacks some of these groups");
+                    throw conflictingStore("it lacks some of these groups");
                 }
                 return;
             }
@@ -65,7 +65,7 @@ final class HostRestore {
         for (int group : store.catalog.groups(any -> true)) {
             SnapshotInfo snapshot = snapshots.get(group);
             if (snapshot == null || !store.catalog.entry(group).isLive()) {
-                throw otherStore("it has or had a group " + group);
+                throw conflictingStore("it has or had a group " + group);
             }
             try (Storage storage = new GroupStorage(store, group)) {
                 StoredState state = open(store, storage, group);
@@ -73,7 +73,7 @@ final class HostRestore {
                 if (!state.snapshot().equals(Optional.of(snapshot))
                         || state.hardState().votedFor().isPresent()
                         || !(forced || state.last().equals(snapshot.last()))) {
-                    throw otherStore("its group " + group + " has run, or has another snapshot or address");
+                    throw conflictingStore("its group " + group + " has run, or has another snapshot or address");
                 }
                 done += forced ? 1 : 0;
             }
@@ -108,7 +108,7 @@ final class HostRestore {
         return storage.open(owner.identity(), owner.initialMembership());
     }
 
-    private StorageException otherStore(String evidence) {
+    private StorageException conflictingStore(String evidence) {
         return new StorageException(
                 "another store already exists in " + disk + ": " + evidence + "; restore into an empty directory");
     }

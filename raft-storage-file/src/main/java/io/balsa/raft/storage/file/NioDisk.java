@@ -46,10 +46,10 @@ public final class NioDisk implements Disk {
     @Override
     public void createDirectory() throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
-        @Nullable Path above = directory.toAbsolutePath();
-        while (above != null && !Files.isDirectory(above)) {
-            missing.push(above);
-            above = above.getParent();
+        @Nullable Path existing = directory.toAbsolutePath();
+        while (existing != null && !Files.isDirectory(existing)) {
+            missing.push(existing);
+            existing = existing.getParent();
         }
         for (Path next : missing) {
             try {
@@ -66,9 +66,12 @@ public final class NioDisk implements Disk {
         }
         // Another store, or an earlier call that failed, may have created the nearest existing directory without
         // syncing its parent.
-        Path holder = above == null ? null : above.getParent();
-        if (holder != null && Files.isReadable(holder) && Files.isWritable(holder) && isSameDevice(holder)) {
-            sync(holder);
+        Path parentOfExisting = existing == null ? null : existing.getParent();
+        if (parentOfExisting != null
+                && Files.isReadable(parentOfExisting)
+                && Files.isWritable(parentOfExisting)
+                && isSameDevice(parentOfExisting)) {
+            sync(parentOfExisting);
         }
     }
 

@@ -51,12 +51,12 @@ class DirectoryTest {
         storage.close();
     }
 
-    private void expectRefusal(NodeIdentity identity, String sentence) throws IOException {
+    private void expectRefusal(NodeIdentity identity, String message) throws IOException {
         Map<String, ByteBuffer> before = files();
 
         assertThatThrownBy(() -> FileStorage.open(directory).open(identity, INITIAL_MEMBERSHIP))
                 .isInstanceOf(StorageException.class)
-                .hasMessage(sentence);
+                .hasMessage(message);
 
         assertThat(files()).isEqualTo(before);
     }
@@ -136,7 +136,7 @@ class DirectoryTest {
 
     @Test
     @DisplayName("can be opened by the same storage after a failed attempt")
-    void mayBeTriedAgain() {
+    void opensAfterAFailedAttempt() {
         FileStorage first = FileStorage.open(directory);
         open(first);
         FileStorage second = FileStorage.open(directory);

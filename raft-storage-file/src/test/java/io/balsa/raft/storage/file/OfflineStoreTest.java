@@ -9,7 +9,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.membership;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
-import static io.balsa.raft.storage.file.fixture.Stores.isCut;
+import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,7 +46,7 @@ class OfflineStoreTest {
 
     private static final LogPosition LAST = new LogPosition(70, 4);
     private static final SnapshotInfo EXPORTED = announced(LAST, 100_000);
-    private static final Membership ALONE = Membership.ofVoters(List.of(Member.of(1, "http://10.0.0.1:7001")));
+    private static final Membership SOLE_VOTER = Membership.ofVoters(List.of(Member.of(1, "http://10.0.0.1:7001")));
 
     @TempDir
     Path directory;
@@ -117,7 +117,7 @@ class OfflineStoreTest {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
-            cut = isCut(() -> OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported()));
+            cut = endsInPowerCut(() -> OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported()));
             for (int draw = 0; draw < 10; draw++) {
                 FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation * 31L + draw));
                 boolean isStore = crashed.list().contains(FileNames.IDENTITY);
@@ -155,16 +155,17 @@ class OfflineStoreTest {
     void forcesAMembership() {
         FaultyDisk disk = survivor();
 
-        ForcedMembership done = OfflineStore.on(disk).forceMembership(ALONE);
+        ForcedMembership done = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
 
-        assertThat(done).isEqualTo(new ForcedMembership(IDENTITY, INITIAL_MEMBERSHIP, ALONE, new LogPosition(3, 3)));
+        assertThat(done)
+                .isEqualTo(new ForcedMembership(IDENTITY, INITIAL_MEMBERSHIP, SOLE_VOTER, new LogPosition(3, 3)));
         Contents found = contentsOf(disk);
         assertThat(found.state().hardState()).isEqualTo(new HardState(3, Optional.empty()));
         assertThat(found.state().last()).isEqualTo(new LogPosition(3, 3));
         assertThat(found.entries().get(2).kind()).isEqualTo(EntryKind.MEMBERSHIP);
         assertThat(Membership.decode(found.entries().get(2).data()))
                 .isEqualTo(Membership.ofVoters(
-                        List.of(ALONE.member(IDENTITY.node()).orElseThrow().withStore(IDENTITY.storeId()))));
+                        List.of(SOLE_VOTER.member(IDENTITY.node()).orElseThrow().withStore(IDENTITY.storeId()))));
     }
 
     @Test
@@ -172,14 +173,14 @@ class OfflineStoreTest {
     void reportsThePreviousMembership() {
         FaultyDisk disk = new FaultyDisk();
         OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported());
-        assertThat(OfflineStore.on(disk).forceMembership(ALONE).before()).isEqualTo(EXPORTED.membership());
+        assertThat(OfflineStore.on(disk).forceMembership(SOLE_VOTER).before()).isEqualTo(EXPORTED.membership());
 
         FileStorage storage = FileStorage.on(disk);
         open(storage);
         storage.append(membership(72, 9));
         storage.close();
 
-        ForcedMembership done = OfflineStore.on(disk).forceMembership(ALONE);
+        ForcedMembership done = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
 
         assertThat(done.before()).isEqualTo(INITIAL_MEMBERSHIP);
         assertThat(done.entry()).as("a term after that of the log").isEqualTo(new LogPosition(73, 10));
@@ -210,14 +211,14 @@ class OfflineStoreTest {
         FaultyDisk disk = survivor();
         open(FileStorage.on(disk));
 
-        assertThatThrownBy(() -> OfflineStore.on(disk).forceMembership(ALONE))
+        assertThatThrownBy(() -> OfflineStore.on(disk).forceMembership(SOLE_VOTER))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("in use by another server");
         assertThatThrownBy(() -> OfflineStore.on(new NioDisk(directory.resolve("nothing")))
-                        .forceMembership(ALONE))
+                        .forceMembership(SOLE_VOTER))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("missing");
-        assertThatThrownBy(() -> OfflineStore.on(new FaultyDisk()).forceMembership(ALONE))
+        assertThatThrownBy(() -> OfflineStore.on(new FaultyDisk()).forceMembership(SOLE_VOTER))
                 .isInstanceOf(StorageException.class)
                 .hasMessage("there is no store in memory");
     }
@@ -225,12 +226,12 @@ class OfflineStoreTest {
     @ParameterizedTest
     @EnumSource(Crash.class)
     @DisplayName("makes the new term durable before the forced entry, whenever the power is cut")
-    void forcesInOrder(Crash mode) {
+    void syncsTheTermBeforeTheForcedEntry(Crash mode) {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk =
                     survivor().crash(Crash.KEEP_ALL, Samples.seededRandom(0)).cutPowerAt(operation);
-            cut = isCut(() -> OfflineStore.on(disk).forceMembership(ALONE));
+            cut = endsInPowerCut(() -> OfflineStore.on(disk).forceMembership(SOLE_VOTER));
             for (int draw = 0; draw < 10; draw++) {
                 Contents found = contentsOf(disk.crash(mode, Samples.seededRandom(operation * 31L + draw)));
                 boolean forced = found.state().last().index() == 3;

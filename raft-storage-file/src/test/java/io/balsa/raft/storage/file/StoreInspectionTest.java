@@ -174,13 +174,13 @@ class StoreInspectionTest {
         } catch (StorageException e) {
             found = String.valueOf(e.getMessage());
         }
-        String started = "";
+        String startupError = "";
         try {
             contentsOf(disk.copy());
         } catch (StorageException e) {
-            started = String.valueOf(e.getMessage());
+            startupError = String.valueOf(e.getMessage());
         }
-        assertThat(found).as(what).isEqualTo(started);
+        assertThat(found).as(what).isEqualTo(startupError);
         return found.isEmpty() ? 0 : 1;
     }
 
@@ -252,9 +252,9 @@ class StoreInspectionTest {
         assertThatThrownBy(() -> StoreInspection.of(directory.resolve("none"))).hasMessageContaining("is missing");
         Path file = Files.createFile(directory.resolve("file"));
         assertThatThrownBy(() -> StoreInspection.of(file)).hasMessageContaining("is not a directory");
-        FaultyDisk headless = closedStore();
-        headless.remove(FileNames.IDENTITY);
-        assertThatThrownBy(() -> StoreInspection.on(headless)).isInstanceOf(CorruptionException.class);
+        FaultyDisk withoutIdentity = closedStore();
+        withoutIdentity.remove(FileNames.IDENTITY);
+        assertThatThrownBy(() -> StoreInspection.on(withoutIdentity)).isInstanceOf(CorruptionException.class);
 
         FaultyDisk newer = closedStore();
         ByteBuffer identity = ByteBuffer.wrap(newer.bytes(FileNames.IDENTITY)).putInt(8, 3);

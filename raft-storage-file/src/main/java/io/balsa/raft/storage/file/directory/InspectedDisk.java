@@ -128,14 +128,14 @@ public final class InspectedDisk implements ReadOnlyDisk {
             try (DiskFile file = open(name)) {
                 bytes += file.size();
             } catch (IOException e) {
-                requireGone(name, e);
+                rethrowUnlessDeleted(name, e);
             }
         }
         return bytes;
     }
 
     /** Rethrows the failure, unless a running node has deleted the file meanwhile. */
-    public void requireGone(String name, IOException failure) throws IOException {
+    public void rethrowUnlessDeleted(String name, IOException failure) throws IOException {
         if (!inUse || list().contains(name)) {
             throw failure;
         }

@@ -53,7 +53,7 @@ public final class Preallocation {
     /**
      * Whether a file is close enough to the segment size to be reused. A full segment can be short by up to one record.
      */
-    public static boolean isWhole(long size, long segmentBytes) {
+    public static boolean isReusableSize(long size, long segmentBytes) {
         return size >= segmentBytes - segmentBytes / 8 && size <= segmentBytes + BLOCK_BYTES;
     }
 
@@ -62,7 +62,7 @@ public final class Preallocation {
     }
 
     /** The next size of a file that has {@code allocated} bytes and needs at least {@code needed}. */
-    public long grown(long allocated, long needed) {
+    public long nextSize(long allocated, long needed) {
 
         long blocks = (needed + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
         return Math.max(blocks, Math.min(allocated + step(allocated), segmentBytes));

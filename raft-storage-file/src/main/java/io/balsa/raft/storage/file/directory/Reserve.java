@@ -17,7 +17,7 @@ public final class Reserve {
     private final Disk disk;
     private final String name;
     private final long bytes;
-    private long held = ABSENT;
+    private long reservedBytes = ABSENT;
 
     /** A reserve that does not exist yet. */
     public Reserve(Disk disk, String name, long bytes) {
@@ -34,7 +34,7 @@ public final class Reserve {
         Reserve reserve = new Reserve(disk, FileNames.ELECTION_RESERVE, bytes);
         if (disk.list().contains(reserve.name)) {
             try (DiskFile file = disk.open(reserve.name)) {
-                reserve.held = file.size();
+                reserve.reservedBytes = file.size();
             }
         }
         return reserve;
@@ -46,12 +46,12 @@ public final class Reserve {
      * @return false if the disk is too full; the file keeps its former size
      */
     public synchronized boolean ensure() throws IOException {
-        long before = held;
+        long before = reservedBytes;
         if (before >= bytes) {
             return true;
         }
         try (DiskFile file = before == ABSENT ? disk.create(name) : disk.open(name)) {
-            held = bytes;
+            reservedBytes = bytes;
             file.preallocate(bytes);
             return true;
         } catch (IOException e) {
@@ -69,8 +69,8 @@ public final class Reserve {
     }
 
     /** Releases part of the reserve for a snapshot. Returns false if the reserve was already used up. */
-    public synchronized boolean lend() throws IOException {
-        return shrinkTo(held - SNAPSHOT_STEP_BYTES);
+    public synchronized boolean releasePart() throws IOException {
+        return shrinkTo(reservedBytes - SNAPSHOT_STEP_BYTES);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class Reserve {
                 if (!disk.isFull(e)) {
                     throw e;
                 }
-                if (!shrinkTo(held - (size - before))) {
+                if (!shrinkTo(reservedBytes - (size - before))) {
                     segment.truncate(before);
                     throw new DiskFullException(e);
                 }
@@ -98,14 +98,14 @@ public final class Reserve {
     }
 
     private boolean shrinkTo(long size) throws IOException {
-        if (held == ABSENT) {
+        if (reservedBytes == ABSENT) {
             return false;
         }
         if (size <= 0) {
-            held = ABSENT;
+            reservedBytes = ABSENT;
             disk.delete(name);
         } else {
-            held = size;
+            reservedBytes = size;
             try (DiskFile file = disk.open(name)) {
                 file.truncate(size);
             }

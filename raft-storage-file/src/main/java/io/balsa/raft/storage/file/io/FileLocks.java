@@ -37,7 +37,7 @@ public final class FileLocks {
     /**
      * Channels that found the file locked by another class loader or by the application. The next attempt reuses them.
      */
-    private static final Map<Attempt, FileChannel> PARKED = new HashMap<>();
+    private static final Map<Attempt, FileChannel> KEPT_OPEN = new HashMap<>();
 
     private FileLocks() {}
 
@@ -51,8 +51,8 @@ public final class FileLocks {
             return Optional.empty();
         }
         Attempt attempt = new Attempt(key, mode);
-        FileChannel parked = PARKED.remove(attempt);
-        FileChannel channel = parked == null ? open(file, mode) : parked;
+        FileChannel keptOpen = KEPT_OPEN.remove(attempt);
+        FileChannel channel = keptOpen == null ? open(file, mode) : keptOpen;
         try {
             if (channel.tryLock(0, Long.MAX_VALUE, mode == Mode.SHARED) != null) {
                 HELD.put(key, channel);
@@ -60,7 +60,7 @@ public final class FileLocks {
             }
             channel.close();
         } catch (OverlappingFileLockException e) {
-            PARKED.put(attempt, channel);
+            KEPT_OPEN.put(attempt, channel);
         } catch (IOException | RuntimeException | Error e) {
             Closing.after(e, channel);
             throw e;

@@ -13,15 +13,15 @@ import java.util.Optional;
 /** Adds the file name to a disk's exceptions, because those of a file channel lack it. */
 public record NamingDisk(Disk disk) implements Disk {
 
-    private static <T> T naming(String name, IoCall<T> action) throws IOException {
+    private static <T> T withFileName(String name, IoCall<T> action) throws IOException {
         try {
             return action.run();
         } catch (IOException e) {
-            throw named(name, e);
+            throw addFileName(name, e);
         }
     }
 
-    private static IOException named(String name, IOException e) {
+    private static IOException addFileName(String name, IOException e) {
         String reason = String.valueOf(e.getMessage());
         if (e instanceof FileSystemException || reason.contains(name)) {
             return e;
@@ -29,8 +29,8 @@ public record NamingDisk(Disk disk) implements Disk {
         return new IOException(name + ": " + (e.getMessage() == null ? e.toString() : reason), e);
     }
 
-    private static void naming(String name, IoStep step) throws IOException {
-        naming(name, () -> {
+    private static void withFileName(String name, IoStep step) throws IOException {
+        withFileName(name, () -> {
             step.run();
             return true;
         });
@@ -53,52 +53,52 @@ public record NamingDisk(Disk disk) implements Disk {
 
     @Override
     public Optional<Closeable> lock(String name) throws IOException {
-        return naming(name, () -> disk.lock(name));
+        return withFileName(name, () -> disk.lock(name));
     }
 
     @Override
     public List<String> list() throws IOException {
-        return naming("the directory", disk::list);
+        return withFileName("the directory", disk::list);
     }
 
     @Override
     public DiskFile create(String name) throws IOException {
-        return new NamingFile(name, naming(name, () -> disk.create(name)));
+        return new NamingFile(name, withFileName(name, () -> disk.create(name)));
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new NamingFile(name, naming(name, () -> disk.open(name)));
+        return new NamingFile(name, withFileName(name, () -> disk.open(name)));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        naming(from, () -> disk.rename(from, to));
+        withFileName(from, () -> disk.rename(from, to));
     }
 
     @Override
     public boolean linkFrom(Path source, String name) throws IOException {
-        return naming(name, () -> disk.linkFrom(source, name));
+        return withFileName(name, () -> disk.linkFrom(source, name));
     }
 
     @Override
     public boolean linkTo(String name, Path target) throws IOException {
-        return naming(name, () -> disk.linkTo(name, target));
+        return withFileName(name, () -> disk.linkTo(name, target));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        naming(name, () -> disk.delete(name));
+        withFileName(name, () -> disk.delete(name));
     }
 
     @Override
     public void syncDirectory() throws IOException {
-        naming("the directory", disk::syncDirectory);
+        withFileName("the directory", disk::syncDirectory);
     }
 
     @Override
     public Optional<Object> fileKey(String name) throws IOException {
-        return naming(name, () -> disk.fileKey(name));
+        return withFileName(name, () -> disk.fileKey(name));
     }
 
     @Override
@@ -115,7 +115,7 @@ public record NamingDisk(Disk disk) implements Disk {
 
         @Override
         public int read(ByteBuffer into, long position) throws IOException {
-            return naming(name, () -> file.read(into, position));
+            return withFileName(name, () -> file.read(into, position));
         }
 
         @Override
@@ -123,13 +123,13 @@ public record NamingDisk(Disk disk) implements Disk {
             try {
                 return file.write(from, position);
             } catch (IOException e) {
-                throw named(name, e);
+                throw addFileName(name, e);
             }
         }
 
         @Override
         public void preallocate(long size) throws IOException {
-            naming(name, () -> file.preallocate(size));
+            withFileName(name, () -> file.preallocate(size));
         }
 
         @Override
@@ -137,23 +137,23 @@ public record NamingDisk(Disk disk) implements Disk {
             try {
                 file.force();
             } catch (IOException e) {
-                throw named(name, e);
+                throw addFileName(name, e);
             }
         }
 
         @Override
         public void truncate(long size) throws IOException {
-            naming(name, () -> file.truncate(size));
+            withFileName(name, () -> file.truncate(size));
         }
 
         @Override
         public long size() throws IOException {
-            return naming(name, file::size);
+            return withFileName(name, file::size);
         }
 
         @Override
         public void close() throws IOException {
-            naming(name, file::close);
+            withFileName(name, file::close);
         }
     }
 }

@@ -85,7 +85,7 @@ public final class Examination {
     private Optional<RecoveredLog> replay(LogRecovery recovery, List<String> files) throws IOException {
         try {
             RecoveredLog log = recovery.recover(files);
-            requireStillThere(List.of(FileNames.segment(log.active().base())));
+            requireNotDeleted(List.of(FileNames.segment(log.active().base())));
             if (hardState.isPresent()) {
                 StoreOpening.requireNewest(disk, hardState.get().version, log);
             }
@@ -94,7 +94,7 @@ public final class Examination {
             if (!disk.isInUse()) { // a write in progress can look like corruption
                 refusals.add(e);
             }
-            requireStillThere(files.stream().filter(FileNames::isSegment).toList());
+            requireNotDeleted(files.stream().filter(FileNames::isSegment).toList());
             return Optional.empty();
         }
     }
@@ -103,7 +103,7 @@ public final class Examination {
      * Throws if a running node has removed one of these segments. It reuses their files, so the end of the log that was
      * read there may be wrong.
      */
-    private void requireStillThere(List<String> segments) throws IOException {
+    private void requireNotDeleted(List<String> segments) throws IOException {
         if (disk.isInUse() && !disk.list().containsAll(segments)) {
             throw new IOException("a segment was deleted during the read");
         }
@@ -126,9 +126,9 @@ public final class Examination {
                 log.summary().last(),
                 segments,
                 bytes,
-                log.tally().runs(),
-                log.tally().tornRuns(),
-                log.tally().closed(),
+                log.counts().runs(),
+                log.counts().tornRuns(),
+                log.counts().closed(),
                 memberships.stream()
                         .reduce((earlier, later) -> later)
                         .map(entry ->

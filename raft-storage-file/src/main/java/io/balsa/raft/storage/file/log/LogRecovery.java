@@ -28,8 +28,8 @@ final class LogRecovery {
     private final NodeIdentity identity;
     private final RunIndex index = new RunIndex();
     private final LogSummary summary = new LogSummary();
-    private final SegmentScan.Memory memory = new SegmentScan.Memory();
-    private final List<SegmentHeader> entered = new ArrayList<>(); // the segments replayed, fully or in part
+    private final SegmentScan.ReadBuffer readBuffer = new SegmentScan.ReadBuffer();
+    private final List<SegmentHeader> replayedSegments = new ArrayList<>(); // the segments replayed, fully or in part
     private boolean complete; // the log was replayed without corruption
     private boolean continued; // the last record is a CONTINUED record
     private long end;
@@ -60,7 +60,7 @@ final class LogRecovery {
             enter(requireSegmentAt(end, names));
         }
         List<SegmentHeader> unused = new ArrayList<>();
-        for (String later : names.subList(entered.size(), names.size())) {
+        for (String later : names.subList(replayedSegments.size(), names.size())) {
             unused.add(readHeader(later));
         }
         searchTail(this::observeTorn);
@@ -73,12 +73,12 @@ final class LogRecovery {
     }
 
     private RecoveredLog recovered(List<SegmentHeader> unused, long durable) {
-        RecoveredLog.Tally tally = new RecoveredLog.Tally(runs, tornRuns, closed);
+        RecoveredLog.Counts counts = new RecoveredLog.Counts(runs, tornRuns, closed);
         return new RecoveredLog(
                 index,
                 summary,
-                tally,
-                List.copyOf(entered),
+                counts,
+                List.copyOf(replayedSegments),
                 unused,
                 end,
                 endOfTornTail,
@@ -97,11 +97,11 @@ final class LogRecovery {
         }
         LostTail tail = new LostTail(synced);
         List<String> names = segmentsOf(files);
-        if (!entered.isEmpty()) {
+        if (!replayedSegments.isEmpty()) {
             walk(active(), end, tail);
             searchTail(header -> {});
         }
-        List<String> later = names.subList(Math.min(entered.size(), names.size()), names.size());
+        List<String> later = names.subList(Math.min(replayedSegments.size(), names.size()), names.size());
         for (String name : later) {
             long base = FileNames.baseOf(name);
             walk(new SegmentHeader(identity, base, LogPosition.ZERO, 0), base + SegmentHeader.BYTES, tail);
@@ -111,9 +111,9 @@ final class LogRecovery {
     }
 
     private void walk(SegmentHeader segment, long from, LostTail tail) throws IOException {
-        try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
+        try (SegmentScan scan = SegmentScan.open(disk, segment, readBuffer)) {
             scan.walkFrom(from, tail);
-            tail.mayReach(scan.endOfUnreadable());
+            tail.onUnreadableUpTo(scan.endOfUnreadable());
         }
     }
 
@@ -122,7 +122,7 @@ final class LogRecovery {
     }
 
     private SegmentHeader active() {
-        return entered.get(entered.size() - 1);
+        return replayedSegments.get(replayedSegments.size() - 1);
     }
 
     /**
@@ -130,13 +130,13 @@ final class LogRecovery {
      *
      * @param index the locations of the runs
      * @param summary the positions, terms and memberships
-     * @param tally the statistics of the replay
+     * @param counts the statistics of the replay
      */
-    record Replayed(RunIndex index, LogSummary summary, RecoveredLog.Tally tally) {}
+    record Replayed(RunIndex index, LogSummary summary, RecoveredLog.Counts counts) {}
 
     /** The part that {@link #recover} has replayed, whether it returned or threw. */
     Replayed replayed() {
-        return new Replayed(index, summary, new RecoveredLog.Tally(runs, tornRuns, closed));
+        return new Replayed(index, summary, new RecoveredLog.Counts(runs, tornRuns, closed));
     }
 
     private SegmentHeader readHeader(String name) throws IOException {
@@ -153,7 +153,7 @@ final class LogRecovery {
 
     /** Starts at the oldest existing segment. The caller checks that a snapshot covers everything before it. */
     private void startAt(SegmentHeader first) {
-        entered.add(first);
+        replayedSegments.add(first);
         end = first.base();
         chain = first.chain();
         restartAfter(first.before());
@@ -164,7 +164,7 @@ final class LogRecovery {
      * here.
      */
     private void enter(SegmentHeader segment) {
-        entered.add(segment);
+        replayedSegments.add(segment);
         continued = false;
         if (!segment.before().equals(summary.last())) {
             restartAfter(segment.before());
@@ -193,7 +193,7 @@ final class LogRecovery {
      * Replays a segment up to its end or its first invalid record. Returns whether the log continues in the next one.
      */
     private boolean replay(SegmentHeader segment) throws IOException {
-        try (SegmentScan scan = SegmentScan.open(disk, segment, memory)) {
+        try (SegmentScan scan = SegmentScan.open(disk, segment, readBuffer)) {
             end = segment.base() + SegmentHeader.BYTES;
             while (true) {
                 Optional<RecordHeader> header = scan.headerAt(end).filter(intact -> intact.chain() == chain);
@@ -234,13 +234,13 @@ final class LogRecovery {
     }
 
     private void searchTail(Consumer<RecordHeader> found) throws IOException {
-        try (SegmentScan scan = SegmentScan.open(disk, active(), memory)) {
+        try (SegmentScan scan = SegmentScan.open(disk, active(), readBuffer)) {
             endOfTornTail = scan.endOfTornTail(end, found);
         }
     }
 
     private void search(SegmentHeader unused) throws IOException {
-        try (SegmentScan scan = SegmentScan.open(disk, unused, memory)) {
+        try (SegmentScan scan = SegmentScan.open(disk, unused, readBuffer)) {
             scan.searchFrom(unused.base() + SegmentHeader.BYTES, this::observeTorn);
         }
     }

@@ -16,7 +16,7 @@ final class LogSegments {
     private final List<SegmentHeader> segments;
     private final SpareSegments spares;
     private final FileWatch watch;
-    private boolean nameUnsynced;
+    private boolean hasUnsyncedRemoval;
 
     LogSegments(
             Disk disk,
@@ -56,19 +56,19 @@ final class LogSegments {
      * access to a segment before its file is deleted or reused.
      */
     void compact(long upTo) throws IOException {
-        int kept = 0;
+        int firstKept = 0;
         for (int i = 1; i < segments.size(); i++) {
             if (segments.get(i).before().index() <= upTo) {
-                kept = i;
+                firstKept = i;
             }
         }
-        if (kept == 0) {
+        if (firstKept == 0) {
             return;
         }
-        long base = segments.get(kept).base();
+        long base = segments.get(firstKept).base();
         index.dropBefore(base);
         reader.dropSegmentsBefore(base);
-        List<SegmentHeader> old = segments.subList(0, kept);
+        List<SegmentHeader> old = segments.subList(0, firstKept);
         for (SegmentHeader segment : old) {
             remove(FileNames.segment(segment.base()));
         }
@@ -77,12 +77,12 @@ final class LogSegments {
 
     /** Deletes or recycles a segment. The previous removal is made durable first, so that a crash leaves no gap. */
     private void remove(String segment) throws IOException {
-        if (nameUnsynced) {
+        if (hasUnsyncedRemoval) {
             disk.syncDirectory();
         }
         if (!spares.keep(segment)) {
             disk.delete(segment);
         }
-        nameUnsynced = true;
+        hasUnsyncedRemoval = true;
     }
 }

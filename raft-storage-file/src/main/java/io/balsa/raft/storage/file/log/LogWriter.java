@@ -33,7 +33,7 @@ final class LogWriter implements Closeable {
     private final SpareSegments spares;
     private final ByteBuffer staging;
     private final Reserve reserve;
-    private final Reserve forElections;
+    private final Reserve electionReserve;
     private final Preallocation preallocation;
     private final HeaderChecksum checksum;
     private final ByteBuffer headerBytes = ByteBuffer.allocate(RecordHeader.BYTES);
@@ -42,7 +42,7 @@ final class LogWriter implements Closeable {
     private long base; // the log offset at which the active segment begins
     private long written; // the file position of the next write
     private long allocated; // size of the file
-    private boolean unforced;
+    private boolean hasUnsyncedWrites;
     private int chain;
     private long synced; // the log offset up to which the log is durable
     private LogPosition last;
@@ -58,7 +58,7 @@ final class LogWriter implements Closeable {
         this.spares = segments.spares();
         this.staging = ByteBuffer.allocateDirect((int) Math.min(STAGING_BYTES, segmentBytes));
         this.reserve = new Reserve(disk, FileNames.RESERVE, Preallocation.reserve(segmentBytes));
-        this.forElections = Reserve.forElections(disk, Preallocation.electionReserve(segmentBytes));
+        this.electionReserve = Reserve.forElections(disk, Preallocation.electionReserve(segmentBytes));
         this.preallocation = new Preallocation(segmentBytes);
         this.checksum = new HeaderChecksum(identity.storeId());
         this.base = log.active().base();
@@ -94,12 +94,12 @@ final class LogWriter implements Closeable {
     }
 
     private boolean ensureReserves() throws IOException {
-        return forElections.ensure() && reserve.ensure();
+        return electionReserve.ensure() && reserve.ensure();
     }
 
     /** Releases some space for a snapshot, and returns whether there was any. Any thread may call it. */
-    boolean lendSpace() throws IOException {
-        return spares.release() || reserve.lend();
+    boolean releaseForSnapshot() throws IOException {
+        return spares.release() || reserve.releasePart();
     }
 
     /**
@@ -114,7 +114,7 @@ final class LogWriter implements Closeable {
             if (!Preallocation.mayUseElectionReserve(run)) {
                 throw e;
             }
-            forElections.grow(file, position() + RecordHeader.recordBytes(run.sizeBytes()) + RecordHeader.BYTES);
+            electionReserve.grow(file, position() + RecordHeader.recordBytes(run.sizeBytes()) + RecordHeader.BYTES);
             allocated = file.size();
         }
         long offset = end();
@@ -131,8 +131,8 @@ final class LogWriter implements Closeable {
     }
 
     private void allocate(EntryRun run, long hardStateVersion) throws IOException {
-        boolean begun = position() > SegmentHeader.BYTES;
-        if (begun && position() + RecordHeader.recordBytes(run.sizeBytes()) > segmentBytes) {
+        boolean hasRecords = position() > SegmentHeader.BYTES;
+        if (hasRecords && position() + RecordHeader.recordBytes(run.sizeBytes()) > segmentBytes) {
             continueInNextSegment(last, hardStateVersion);
         }
         ensureCapacity(RecordHeader.recordBytes(run.sizeBytes()));
@@ -141,9 +141,9 @@ final class LogWriter implements Closeable {
     /** Makes all records durable. */
     void sync() throws IOException {
         flush();
-        if (unforced) {
+        if (hasUnsyncedWrites) {
             file.force();
-            unforced = false;
+            hasUnsyncedWrites = false;
             preallocation.onSync(end() - synced);
         }
         synced = end();
@@ -159,7 +159,7 @@ final class LogWriter implements Closeable {
         reserve.release();
         sync();
         ensureCapacity(0);
-        stageHeader(mark(RecordKind.CLOSED, hardStateVersion));
+        stageHeader(emptyRecord(RecordKind.CLOSED, hardStateVersion));
         sync();
     }
 
@@ -184,15 +184,15 @@ final class LogWriter implements Closeable {
     private void continueInNextSegment(LogPosition before, long hardStateVersion) throws IOException {
         sync();
         ensureCapacity(0); // a CLOSED record may have used the space kept for this one
-        RecordHeader mark = mark(RecordKind.CONTINUED, hardStateVersion);
-        int nextChain = RecordHeader.chainValueOf(mark.encode(headerBytes, checksum));
-        SegmentHeader header = new SegmentHeader(identity, end() + mark.recordBytes(), before, nextChain);
+        RecordHeader emptyRecord = emptyRecord(RecordKind.CONTINUED, hardStateVersion);
+        int nextChain = RecordHeader.chainValueOf(emptyRecord.encode(headerBytes, checksum));
+        SegmentHeader header = new SegmentHeader(identity, end() + emptyRecord.recordBytes(), before, nextChain);
         String name = FileNames.segment(header.base());
         DiskFile next = prepare(name, header);
         try {
             NewFile.publish(disk, name);
             disk.syncDirectory();
-            stageHeader(mark);
+            stageHeader(emptyRecord);
             sync();
             segments.add(header);
             file.close();
@@ -226,7 +226,7 @@ final class LogWriter implements Closeable {
     private void ensureCapacity(long recordBytes) throws IOException {
         long needed = position() + recordBytes + RecordHeader.BYTES;
         while (needed > allocated) {
-            long size = preallocation.grown(allocated, needed);
+            long size = preallocation.nextSize(allocated, needed);
             try {
                 file.preallocate(size);
                 allocated = size;
@@ -247,7 +247,7 @@ final class LogWriter implements Closeable {
         return spares.release() || reserve.release();
     }
 
-    private RecordHeader mark(RecordKind kind, long hardStateVersion) {
+    private RecordHeader emptyRecord(RecordKind kind, long hardStateVersion) {
         return new RecordHeader(kind, 0, end(), synced, hardStateVersion, chain, 0);
     }
 
@@ -279,7 +279,7 @@ final class LogWriter implements Closeable {
     private void write() throws IOException {
         long needed = position();
 
-        unforced = true;
+        hasUnsyncedWrites = true;
         file.writeAll(staging.flip(), written);
         written = needed;
         staging.clear();

@@ -36,7 +36,7 @@ final class LostTail implements SegmentScan.Visitor {
     }
 
     /** Records that bytes up to this log offset are unreadable. They may have held durable records. */
-    void mayReach(long offset) {
+    void onUnreadableUpTo(long offset) {
         synced = Math.max(synced, offset);
     }
 

@@ -87,7 +87,7 @@ public record RecordHeader(
     }
 
     /** Whether these bytes start like a header for this log offset, even a torn one. */
-    static boolean isBegun(ByteBuffer in, long offset) {
+    static boolean hasMagicAndOffset(ByteBuffer in, long offset) {
         return in.limit() >= BYTES && in.getInt(0) == MAGIC && in.getLong(OFFSET_AT) == offset;
     }
 

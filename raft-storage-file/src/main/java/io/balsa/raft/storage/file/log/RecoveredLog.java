@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param index the locations of the runs
  * @param summary the positions, terms and memberships
- * @param tally the statistics of the replay
+ * @param counts the statistics of the replay
  * @param segments the log's segments; the last is the active one
  * @param unused the empty segments that a crash left beyond the end
  * @param end the log offset at which the log ends
@@ -26,7 +26,7 @@ import java.util.Optional;
 record RecoveredLog(
         RunIndex index,
         LogSummary summary,
-        Tally tally,
+        Counts counts,
         List<SegmentHeader> segments,
         List<SegmentHeader> unused,
         long end,
@@ -42,7 +42,7 @@ record RecoveredLog(
      * @param tornRuns the number of intact run headers in the torn tail
      * @param closed whether the last record marks a clean shutdown
      */
-    record Tally(long runs, int tornRuns, boolean closed) {}
+    record Counts(long runs, int tornRuns, boolean closed) {}
 
     SegmentHeader active() {
         return segments.get(segments.size() - 1);

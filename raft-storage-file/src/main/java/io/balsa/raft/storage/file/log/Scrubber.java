@@ -32,7 +32,7 @@ public final class Scrubber implements Closeable {
     private final StoredLog log;
     private final Snapshots snapshots;
     private final long bytesPerSecond;
-    private final SegmentScan.Memory memory = new SegmentScan.Memory();
+    private final SegmentScan.ReadBuffer readBuffer = new SegmentScan.ReadBuffer();
     private ByteBuffer buffer = ByteBuffer.allocate(0); // allocated when a snapshot is first scrubbed
     private final Deque<Long> segments = new ArrayDeque<>(); // still to be read in this round
     private @Nullable SegmentScan segment; // the one being read, if any
@@ -43,10 +43,10 @@ public final class Scrubber implements Closeable {
     private long position;
     private long generation; // the snapshots' generation when this one was opened
     private boolean snapshotRead; // whether this round has reached the snapshot
-    private Optional<Found> found = Optional.empty();
+    private Optional<Finding> finding = Optional.empty();
 
     /** Corruption in the given snapshot, or in the segment if {@code snapshot} is empty. */
-    private record Found(CorruptionException corruption, long segment, Optional<LogPosition> snapshot) {}
+    private record Finding(CorruptionException corruption, long segment, Optional<LogPosition> snapshot) {}
 
     Scrubber(Disk disk, NodeIdentity identity, StoredLog log, Snapshots snapshots, long bytesPerSecond) {
         this.disk = disk;
@@ -64,25 +64,25 @@ public final class Scrubber implements Closeable {
         if (hasFinding()) {
             return report();
         }
-        long read = segment == null && snapshot == null ? beginNext() : readSome();
+        long read = segment == null && snapshot == null ? openNextFile() : continueFile();
         long pause = read == 0 ? ROUND_PAUSE_NANOS : TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
         return hasFinding() ? report() : new Scrub(pause, Optional.empty());
     }
 
     private boolean hasFinding() {
-        found = found.filter(current ->
+        finding = finding.filter(current ->
                 current.snapshot.isPresent() ? generation == snapshots.generation() : log.hasSegment(current.segment));
-        return found.isPresent();
+        return finding.isPresent();
     }
 
     private Scrub report() {
-        Found current = found.orElseThrow();
+        Finding current = finding.orElseThrow();
         long lastIndex = current.snapshot.isPresent() ? 0 : log.lastIndexOf(current.segment);
         return new Scrub(ROUND_PAUSE_NANOS, Optional.of(new Scrub.Damage(current.corruption.finding(), lastIndex)));
     }
 
     /** Opens the next file. A round covers the segments in order, then the newest snapshot. */
-    private long beginNext() throws IOException {
+    private long openNextFile() throws IOException {
         if (!segments.isEmpty()) {
             base = segments.remove();
             return open();
@@ -106,12 +106,12 @@ public final class Scrubber implements Closeable {
                 recordCorruption(FileNames.segment(base), 0, "the segment header is corrupt");
                 return SegmentHeader.BYTES;
             }
-            segment = SegmentScan.open(disk, header, memory);
+            segment = SegmentScan.open(disk, header, readBuffer);
             next = base + SegmentHeader.BYTES;
             chain = header.chain();
             return SegmentHeader.BYTES;
         } catch (IOException e) {
-            requireGone(e);
+            rethrowUnlessDeleted(e);
             return 0;
         }
     }
@@ -121,7 +121,7 @@ public final class Scrubber implements Closeable {
             snapshot = snapshots.open(last).orElse(null);
             return SegmentHeader.BYTES;
         } catch (CorruptionException e) {
-            found = Optional.of(new Found(e, 0, Optional.of(last)));
+            finding = Optional.of(new Finding(e, 0, Optional.of(last)));
             return SegmentHeader.BYTES;
         } catch (IOException e) {
             if (snapshots.isNewest(last)) {
@@ -131,7 +131,7 @@ public final class Scrubber implements Closeable {
         }
     }
 
-    private long readSome() throws IOException {
+    private long continueFile() throws IOException {
         SegmentScan scan = segment;
         return scan != null ? readSegment(scan) : readSnapshot();
     }
@@ -157,7 +157,7 @@ public final class Scrubber implements Closeable {
             }
         } catch (IOException e) {
             endSegment();
-            requireGone(e);
+            rethrowUnlessDeleted(e);
         }
         return Math.max(1, next - from);
     }
@@ -173,11 +173,11 @@ public final class Scrubber implements Closeable {
     private void recordCorruption(String file, long offset, String problem) {
         if (log.hasSegment(base)) {
             log.onCorruptSegment(file);
-            found = Optional.of(new Found(Corruption.of(disk, file, offset, 0, problem), base, Optional.empty()));
+            finding = Optional.of(new Finding(Corruption.of(disk, file, offset, 0, problem), base, Optional.empty()));
         }
     }
 
-    private void requireGone(IOException failure) throws IOException {
+    private void rethrowUnlessDeleted(IOException failure) throws IOException {
         if (log.hasSegment(base)) {
             throw failure;
         }
@@ -195,9 +195,9 @@ public final class Scrubber implements Closeable {
             read = reader.read(position, buffer.clear());
             position += read;
         } catch (CorruptionException e) {
-            found = Optional.of(new Found(e, 0, Optional.of(last)));
+            finding = Optional.of(new Finding(e, 0, Optional.of(last)));
         }
-        if (read <= 0 || found.isPresent()) {
+        if (read <= 0 || finding.isPresent()) {
             snapshot = null;
             reader.close();
         }

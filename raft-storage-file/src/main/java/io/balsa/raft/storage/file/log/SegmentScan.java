@@ -23,7 +23,7 @@ final class SegmentScan implements Closeable {
     private final DiskFile file;
     private final SegmentHeader segment;
     private final long size;
-    private final Memory memory;
+    private final ReadBuffer readBuffer;
     private final BadBlocks badBlocks = new BadBlocks();
     private ByteBuffer window = EMPTY;
     private long windowAt;
@@ -32,7 +32,7 @@ final class SegmentScan implements Closeable {
      * A read buffer that consecutive scans share. It grows with use, so that a small log needs little memory and a
      * large log needs few reads.
      */
-    static final class Memory {
+    static final class ReadBuffer {
 
         private ByteBuffer bytes = EMPTY;
         private int windowBytes = FIRST_WINDOW_BYTES;
@@ -47,17 +47,17 @@ final class SegmentScan implements Closeable {
         }
     }
 
-    private SegmentScan(DiskFile file, SegmentHeader segment, Memory memory) throws IOException {
+    private SegmentScan(DiskFile file, SegmentHeader segment, ReadBuffer readBuffer) throws IOException {
         this.file = file;
         this.segment = segment;
-        this.memory = memory;
+        this.readBuffer = readBuffer;
         this.size = file.size();
     }
 
-    static SegmentScan open(Disk disk, SegmentHeader segment, Memory memory) throws IOException {
+    static SegmentScan open(Disk disk, SegmentHeader segment, ReadBuffer readBuffer) throws IOException {
         DiskFile file = disk.open(FileNames.segment(segment.base()));
         try {
-            return new SegmentScan(file, segment, memory);
+            return new SegmentScan(file, segment, readBuffer);
         } catch (IOException | RuntimeException e) {
             try (file) {
                 throw e;
@@ -104,8 +104,8 @@ final class SegmentScan implements Closeable {
      * with a torn header at {@code end}.
      */
     long endOfTornTail(long end, Consumer<RecordHeader> found) throws IOException {
-        boolean begun = RecordHeader.isBegun(bytes(positionOf(end), RecordHeader.BYTES), end);
-        long[] last = {begun ? end + RecordHeader.BYTES : end};
+        boolean tornHeader = RecordHeader.hasMagicAndOffset(bytes(positionOf(end), RecordHeader.BYTES), end);
+        long[] last = {tornHeader ? end + RecordHeader.BYTES : end};
         long endOfBytes = searchFrom(end, header -> {
             last[0] = Math.max(last[0], header.offset() + header.recordBytes());
             found.accept(header);
@@ -197,7 +197,7 @@ final class SegmentScan implements Closeable {
     private ByteBuffer bytes(long position, int length) throws IOException {
         int wanted = (int) Math.max(0, Math.min(length, size - position));
         if (position < windowAt || position + wanted > windowAt + window.limit()) {
-            window = badBlocks.readAll(file, memory.take(wanted, Math.max(0, size - position)), position);
+            window = badBlocks.readAll(file, readBuffer.take(wanted, Math.max(0, size - position)), position);
             windowAt = position;
         }
         int start = (int) (position - windowAt);

@@ -42,7 +42,7 @@ final class SpareSegments {
         if (spares.size() == MAX_SPARES
                 || segment.equals(NEVER_KEPT)
                 || FileNames.baseOf(segment) <= excludedThrough
-                || !Preallocation.isWhole(sizeOf(segment), segmentBytes)) {
+                || !Preallocation.isReusableSize(sizeOf(segment), segmentBytes)) {
             return false;
         }
         disk.rename(segment, segment + FileNames.TEMPORARY);

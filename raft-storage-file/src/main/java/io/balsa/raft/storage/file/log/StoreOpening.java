@@ -47,7 +47,7 @@ public final class StoreOpening {
 
         @Override
         public boolean freeSpace() throws IOException {
-            return log.lendSpace();
+            return log.releaseForSnapshot();
         }
 
         @Override
@@ -57,7 +57,7 @@ public final class StoreOpening {
     }
 
     /** The store's identity, whether this call created the store, and how many temporary files were deleted first. */
-    private record Found(IdentityFile identity, boolean created, int deletedFiles) {}
+    private record FoundIdentity(IdentityFile identity, boolean created, int deletedFiles) {}
 
     /** Locks and recovers the store on this disk, and creates it if there is none. */
     public static OpenStore open(
@@ -75,22 +75,22 @@ public final class StoreOpening {
         }
     }
 
-    private Found find(IdentityFile requested) throws IOException {
+    private FoundIdentity find(IdentityFile requested) throws IOException {
         List<String> files = disk.list();
         StoreCreation store = new StoreCreation(disk);
         if (files.contains(FileNames.IDENTITY)) {
             IdentityFile found = IdentityFile.read(disk);
             found.requireOwner(disk, requested.identity());
             store.finish(files);
-            return new Found(found, false, 0);
+            return new FoundIdentity(found, false, 0);
         }
         StoreDirectory.requireIdentity(disk, files);
         int deletedFiles = StoreDirectory.deleteTemporaryFiles(disk);
         store.create(requested, LogPosition.ZERO, settings.segmentBytes());
-        return new Found(IdentityFile.read(disk), true, deletedFiles);
+        return new FoundIdentity(IdentityFile.read(disk), true, deletedFiles);
     }
 
-    private OpenStore recover(Found found) throws IOException {
+    private OpenStore recover(FoundIdentity found) throws IOException {
         NodeIdentity identity = found.identity().identity();
         List<String> files = disk.list();
         HardStateFile hardState = openHardState(disk, identity, files);
@@ -99,7 +99,7 @@ public final class StoreOpening {
         if (files.contains(FileNames.REPAIR_MARKER)) {
             new StoreRepair(disk, found.identity(), hardState).resumeDiscard();
         }
-        Examined examined = discardIfAsked(found.identity(), hardState, examine(found.identity(), hardState));
+        Examined examined = discardIfRequested(found.identity(), hardState, examine(found.identity(), hardState));
         RecoveredLog log = examined.log;
         SnapshotRecovery snapshots = examined.snapshots;
         // Verification ends here. So far, only a creation, repair or discard has written to the disk.
@@ -110,7 +110,7 @@ public final class StoreOpening {
             hardState.repair();
         }
         StoreRepair repair = new StoreRepair(disk, found.identity(), hardState);
-        repair.finishEarlier();
+        repair.finishInterruptedTruncation();
         StoredLog stored = StoredLog.open(disk, identity, settings.segmentBytes(), log, watch);
         open.push(stored);
         boolean restarted = finishInstalling(snapshots.newest(), hardState, log.summary(), stored);
@@ -120,22 +120,23 @@ public final class StoreOpening {
         repair.deleteObsolete(last);
         Recovery recovery = new Recovery(
                 found.created(),
-                log.tally().closed(),
+                log.counts().closed(),
                 hardState.isSlotLost(),
                 log.segments().size(),
-                log.tally().runs(),
-                new Recovery.Tail(log.tally().tornRuns(), tail.cutBytes(), tail.rewrittenBytes()),
+                log.counts().runs(),
+                new Recovery.Tail(log.counts().tornRuns(), tail.cutBytes(), tail.rewrittenBytes()),
                 log.unused().size(),
                 deletedFiles,
                 snapshots.report(restarted),
                 examined.report(last, promised));
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
         Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored);
-        Snapshots kept = new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
-        open.push(kept);
-        Scrubber scrubber = new Scrubber(disk, identity, stored, kept, settings.scrubBytesPerSecond());
+        Snapshots openSnapshots =
+                new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
+        open.push(openSnapshots);
+        Scrubber scrubber = new Scrubber(disk, identity, stored, openSnapshots, settings.scrubBytesPerSecond());
         open.push(scrubber);
-        return new OpenStore(state, recovery, hardState, stored, kept, scrubber, watch, open);
+        return new OpenStore(state, recovery, hardState, stored, openSnapshots, scrubber, watch, open);
     }
 
     /**
@@ -192,7 +193,8 @@ public final class StoreOpening {
         return snapshots;
     }
 
-    private Examined discardIfAsked(IdentityFile identity, HardStateFile hardState, Examined found) throws IOException {
+    private Examined discardIfRequested(IdentityFile identity, HardStateFile hardState, Examined found)
+            throws IOException {
         Optional<SnapshotInfo> newest = found.snapshots.newest();
         if (newest.isEmpty()
                 || !request.discardedStore()

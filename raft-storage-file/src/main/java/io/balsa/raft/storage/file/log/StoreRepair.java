@@ -31,14 +31,14 @@ final class StoreRepair {
     private final Disk disk;
     private final IdentityFile identity;
     private final HardStateFile hardState;
-    private final Optional<RepairMarker> earlier;
+    private final Optional<RepairMarker> earlierMarker;
     private final List<String> setAside = new ArrayList<>();
 
     StoreRepair(Disk disk, IdentityFile identity, HardStateFile hardState) throws IOException {
         this.disk = disk;
         this.identity = identity;
         this.hardState = hardState;
-        this.earlier = RepairMarker.read(disk, owner(), currentTerm());
+        this.earlierMarker = RepairMarker.read(disk, owner(), currentTerm());
     }
 
     private NodeIdentity owner() {
@@ -51,7 +51,8 @@ final class StoreRepair {
 
     /** The last position that the store held before it lost entries, or {@code last} if the log has caught up. */
     LogPosition promised(LogPosition last) {
-        return earlier.map(RepairMarker::promised)
+        return earlierMarker
+                .map(RepairMarker::promised)
                 .filter(promised -> !last.isAtLeastAsUpToDateAs(promised))
                 .orElse(last);
     }
@@ -69,19 +70,19 @@ final class StoreRepair {
     List<String> removeCorruption(CorruptionException corruption, LogRemains remains, Optional<SnapshotInfo> newest)
             throws IOException {
         RecoveredLog log = remains.intact();
-        boolean resumed = earlier.filter(RepairMarker::isInProgress).isPresent();
+        boolean resumed = earlierMarker.filter(RepairMarker::isInProgress).isPresent();
         if ((!resumed && isSoleVoter(log.summary(), newest)) || log.hardStateVersion() > hardState.version()) {
             throw corruption;
         }
-        RepairMarker file = new RepairMarker(promisedBy(remains), RepairMarker.Phase.TRUNCATING);
-        file.write(disk, owner());
+        RepairMarker marker = new RepairMarker(positionToRecord(remains), RepairMarker.Phase.TRUNCATING);
+        marker.write(disk, owner());
         LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (remains.isEmpty() || log.summary().base().index() > covered.index()) {
             restartLog(covered);
         } else {
             truncate(remains);
         }
-        finish(file);
+        finish(marker);
         return List.copyOf(setAside);
     }
 
@@ -98,11 +99,11 @@ final class StoreRepair {
         return discard(new RepairMarker(promised(last), RepairMarker.Phase.DISCARDING));
     }
 
-    private List<String> discard(RepairMarker file) throws IOException {
-        file.write(disk, owner());
+    private List<String> discard(RepairMarker marker) throws IOException {
+        marker.write(disk, owner());
         restartLog(LogPosition.ZERO);
         moveAside(disk.list().stream().filter(FileNames::isSnapshot).sorted().toList());
-        finish(file);
+        finish(marker);
         return List.copyOf(setAside);
     }
 
@@ -111,8 +112,8 @@ final class StoreRepair {
      * snapshot.
      */
     void resumeDiscard() throws IOException {
-        if (earlier.isPresent() && earlier.get().phase() == RepairMarker.Phase.DISCARDING) {
-            discard(earlier.get());
+        if (earlierMarker.isPresent() && earlierMarker.get().phase() == RepairMarker.Phase.DISCARDING) {
+            discard(earlierMarker.get());
         }
     }
 
@@ -120,15 +121,16 @@ final class StoreRepair {
      * If a crash interrupted a truncation, marks it as finished. Call it after the log has recovered and before any
      * append.
      */
-    void finishEarlier() throws IOException {
-        if (earlier.isPresent() && earlier.get().isInProgress()) {
-            finish(earlier.get());
+    void finishInterruptedTruncation() throws IOException {
+        if (earlierMarker.isPresent() && earlierMarker.get().isInProgress()) {
+            finish(earlierMarker.get());
         }
     }
 
     /** Deletes the marker and the files that were set aside, once the log has caught up. */
     void deleteObsolete(LogPosition last) throws IOException {
-        if (earlier.isPresent() && !last.isAtLeastAsUpToDateAs(earlier.get().promised())) {
+        if (earlierMarker.isPresent()
+                && !last.isAtLeastAsUpToDateAs(earlierMarker.get().promised())) {
             return;
         }
         for (String name : disk.list()) {
@@ -142,10 +144,12 @@ final class StoreRepair {
      * The position for the marker. If an earlier truncation is unfinished, nothing was appended since, so its position
      * still applies. Otherwise the more up-to-date of the earlier position and the log's last entry applies.
      */
-    private LogPosition promisedBy(LogRemains remains) {
+    private LogPosition positionToRecord(LogRemains remains) {
         LogPosition known = remains.last().orElse(RepairMarker.unknownEndIn(currentTerm()));
-        return earlier.map(file ->
-                        file.isInProgress() || !known.isAtLeastAsUpToDateAs(file.promised()) ? file.promised() : known)
+        return earlierMarker
+                .map(marker -> marker.isInProgress() || !known.isAtLeastAsUpToDateAs(marker.promised())
+                        ? marker.promised()
+                        : known)
                 .orElse(known);
     }
 
@@ -240,11 +244,11 @@ final class StoreRepair {
      * replaced.
      */
     private boolean isAlreadySetAside(String name) throws IOException {
-        return earlier.map(RepairMarker::isInProgress).orElse(false)
+        return earlierMarker.map(RepairMarker::isInProgress).orElse(false)
                 && disk.list().contains(name + FileNames.SET_ASIDE);
     }
 
-    private void finish(RepairMarker file) throws IOException {
-        new RepairMarker(file.promised(), RepairMarker.Phase.WRITABLE).write(disk, owner());
+    private void finish(RepairMarker marker) throws IOException {
+        new RepairMarker(marker.promised(), RepairMarker.Phase.WRITABLE).write(disk, owner());
     }
 }

@@ -38,8 +38,8 @@ public final class StoredLog implements Closeable {
     }
 
     /** Releases some space for a snapshot, and returns whether there was any. */
-    boolean lendSpace() throws IOException {
-        return writer.lendSpace();
+    boolean releaseForSnapshot() throws IOException {
+        return writer.releaseForSnapshot();
     }
 
     /** Keeps a corrupt segment's file from being reused. */

@@ -98,7 +98,7 @@ final class WalSpace {
     /** Releases some space for a snapshot, and returns whether there was any. */
     boolean releaseForSnapshot() throws IOException {
         probed = false;
-        return releaseSpare() || copyReserve.lend() || writeReserve.lend();
+        return releaseSpare() || copyReserve.releasePart() || writeReserve.releasePart();
     }
 
     void growForElection(DiskFile segment, long size) throws IOException {

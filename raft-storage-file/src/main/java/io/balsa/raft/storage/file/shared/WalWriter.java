@@ -155,7 +155,7 @@ final class WalWriter implements Closeable {
     }
 
     private void grow(long needed) throws IOException {
-        long size = preallocation.grown(allocated, needed);
+        long size = preallocation.nextSize(allocated, needed);
         try {
             file.preallocate(size);
             allocated = size;

@@ -26,7 +26,7 @@ final class FileSetWriter {
     private final Disk disk;
     private final FilePool pool;
     private final SnapshotFile.Progress progress;
-    private final Set<String> held = new HashSet<>();
+    private final Set<String> pooledNames = new HashSet<>();
     private final Map<Object, FileManifest.Entry> entriesByKey = new HashMap<>();
     private final Set<Object> corruptKeys = new HashSet<>();
 
@@ -40,7 +40,7 @@ final class FileSetWriter {
     FileManifest write(List<SnapshotFile> files) throws IOException {
         pool.prepare();
         pool.collect(disk.list(), 0);
-        List<String> corrupt = survey();
+        List<String> corrupt = indexPool();
         List<FileManifest.Entry> entries = new ArrayList<>();
         for (SnapshotFile file : files) {
             progress.step();
@@ -55,14 +55,14 @@ final class FileSetWriter {
     }
 
     /** Indexes the pool and returns the files that were set aside. */
-    private List<String> survey() throws IOException {
+    private List<String> indexPool() throws IOException {
         List<String> names = disk.list();
         Map<String, FileManifest.Entry> known = pool.referenced(names, 0);
         List<String> corrupt = new ArrayList<>();
         for (String name : names) {
             FileManifest.Entry entry = known.get(name);
             if (entry != null) {
-                remember(entry);
+                addToIndex(entry);
             } else if (FileNames.isCorruptContent(name)) {
                 corrupt.add(name);
                 disk.fileKey(name).ifPresent(corruptKeys::add);
@@ -71,8 +71,8 @@ final class FileSetWriter {
         return corrupt;
     }
 
-    private void remember(FileManifest.Entry entry) throws IOException {
-        held.add(FileNames.content(entry));
+    private void addToIndex(FileManifest.Entry entry) throws IOException {
+        pooledNames.add(FileNames.content(entry));
         disk.fileKey(FileNames.content(entry)).ifPresent(key -> entriesByKey.put(key, entry));
     }
 
@@ -84,7 +84,7 @@ final class FileSetWriter {
             return adoptLink(file);
         }
         FileManifest.Entry entry = file.scan(block -> progress.step());
-        return holdsIntact(entry) ? entry : copy(file);
+        return hasIntactCopy(entry) ? entry : copy(file);
     }
 
     private FileManifest.Entry adoptLink(SnapshotFile file) throws IOException {
@@ -106,11 +106,11 @@ final class FileSetWriter {
             disk.delete(TEMPORARY);
             return entry;
         }
-        return keep(entry);
+        return addToPool(entry);
     }
 
-    private boolean holdsIntact(FileManifest.Entry entry) throws IOException {
-        if (!held.contains(FileNames.content(entry))) {
+    private boolean hasIntactCopy(FileManifest.Entry entry) throws IOException {
+        if (!pooledNames.contains(FileNames.content(entry))) {
             return false;
         }
         try (DiskFile file = disk.open(FileNames.content(entry))) {
@@ -134,15 +134,15 @@ final class FileSetWriter {
             });
             copy.force();
         }
-        return keep(entry);
+        return addToPool(entry);
     }
 
-    private FileManifest.Entry keep(FileManifest.Entry entry) throws IOException {
+    private FileManifest.Entry addToPool(FileManifest.Entry entry) throws IOException {
         if (entry.length() == 0) {
             disk.delete(TEMPORARY);
         } else {
             pool.add(TEMPORARY, entry);
-            remember(entry);
+            addToIndex(entry);
         }
         return entry;
     }

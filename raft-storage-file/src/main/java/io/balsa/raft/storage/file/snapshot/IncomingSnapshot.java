@@ -69,13 +69,13 @@ final class IncomingSnapshot implements DraftWriter {
         while (head.hasRemaining() && bytes.hasRemaining()) {
             head.put(bytes.get());
             if (!head.hasRemaining()) {
-                decide();
+                selectWriter();
             }
         }
         writer.write(bytes);
     }
 
-    private void decide() throws IOException {
+    private void selectWriter() throws IOException {
         byte[] bytes = head.array();
         head = ByteBuffer.allocate(0);
         if (!FileManifest.isFileSet(bytes)) {

@@ -28,12 +28,13 @@ public final class SnapshotBlock {
 
     /** Computes the checksum of a block, whose head and payload fill the buffer from 0 to its limit. */
     static int checksumOf(SnapshotHeader header, long number, ByteBuffer block) {
-        ByteBuffer place = ByteBuffer.allocate(4 * Long.BYTES);
-        place.putLong(header.identity().storeId());
-        place.putLong(header.info().last().index()).putLong(header.info().last().term());
-        place.putLong(number).flip();
+        ByteBuffer location = ByteBuffer.allocate(4 * Long.BYTES);
+        location.putLong(header.identity().storeId());
+        location.putLong(header.info().last().index())
+                .putLong(header.info().last().term());
+        location.putLong(number).flip();
         CRC32C crc = new CRC32C();
-        crc.update(place);
+        crc.update(location);
         crc.update(block.duplicate().position(HEAD_BYTES));
         return (int) crc.getValue();
     }

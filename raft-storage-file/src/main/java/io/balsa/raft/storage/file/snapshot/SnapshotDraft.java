@@ -124,7 +124,7 @@ final class SnapshotDraft implements SnapshotSink {
 
     private void end() {
         open = false;
-        snapshots.ended(this);
+        snapshots.onDraftEnded(this);
     }
 
     @Override

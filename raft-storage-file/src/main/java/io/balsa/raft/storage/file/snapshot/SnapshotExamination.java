@@ -38,7 +38,7 @@ public final class SnapshotExamination {
             try {
                 snapshots.add(readSnapshot(name, whole));
             } catch (IOException e) {
-                disk.requireGone(name, e);
+                disk.rethrowUnlessDeleted(name, e);
             }
         }
         return snapshots;

@@ -19,7 +19,7 @@ final class SnapshotReader extends StoredSnapshot {
     private final SnapshotHeader header;
     private final int headerBytes;
     private final ByteBuffer block;
-    private long held = NONE; // number of the block in the buffer
+    private long bufferedBlock = NONE; // number of the block in the buffer
 
     SnapshotReader(Disk disk, String name, DiskFile file, SnapshotHeader header) {
         super(disk);
@@ -53,14 +53,14 @@ final class SnapshotReader extends StoredSnapshot {
 
     private ByteBuffer payload(long number) throws IOException {
         int length = header.payloadBytes(number);
-        if (held != number) {
-            held = NONE;
+        if (bufferedBlock != number) {
+            bufferedBlock = NONE;
             long position = SnapshotBlock.positionOf(number, headerBytes);
             BadBlocks.read(file, block.clear().limit(SnapshotBlock.HEAD_BYTES + length), position);
             if (!SnapshotBlock.isIntact(header, number, block, length)) {
                 throw Corruption.ofSnapshot(disk, name, position, "block " + number + " of the snapshot is corrupt");
             }
-            held = number;
+            bufferedBlock = number;
         }
         return block.slice(SnapshotBlock.HEAD_BYTES, length);
     }

@@ -48,7 +48,7 @@ public final class SnapshotRecovery {
      */
     public void find(List<String> files, long resumeIndex) throws IOException {
         hasPooledFiles = files.stream().anyMatch(FileNames::isPooled);
-        boolean suspect = files.contains(FileNames.VERIFY) || files.contains(FileNames.REPAIR_MARKER);
+        boolean verifyFully = files.contains(FileNames.VERIFY) || files.contains(FileNames.REPAIR_MARKER);
         files.stream().filter(FileNames::isSnapshot).map(FileNames::lastOf).forEach(published::add);
         files.stream()
                 .filter(FileNames::isPart)
@@ -59,7 +59,7 @@ public final class SnapshotRecovery {
         while (newest.isEmpty() && corruption.size() < published.size()) {
             String name = FileNames.snapshot(published.get(corruption.size()));
             try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, identity)) {
-                if (suspect || !corruption.isEmpty() || snapshot.info().index() > resumeIndex) {
+                if (verifyFully || !corruption.isEmpty() || snapshot.info().index() > resumeIndex) {
                     snapshot.verify();
                 } else {
                     snapshot.verifyPrefix(PREFIX_BYTES);
@@ -74,7 +74,7 @@ public final class SnapshotRecovery {
     }
 
     /** Deletes the snapshots that are corrupt or surplus, and the partial ones that cannot be resumed. */
-    public void deleteObsolete(int kept) throws IOException {
+    public void deleteObsolete(int snapshotsToKeep) throws IOException {
         FilePool pool = new FilePool(disk);
         for (CorruptionException corrupt : corruption) {
             pool.setAside(corrupt.file(), corrupt.offset());
@@ -82,7 +82,7 @@ public final class SnapshotRecovery {
         for (String name : corruptFiles) {
             delete(name);
         }
-        while (published.size() > kept) {
+        while (published.size() > snapshotsToKeep) {
             delete(FileNames.snapshot(published.remove(published.size() - 1)));
         }
         for (LogPosition last : parts) {

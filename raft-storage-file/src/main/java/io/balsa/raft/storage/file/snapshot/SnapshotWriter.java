@@ -22,7 +22,7 @@ final class SnapshotWriter implements DraftWriter {
     private final CRC32C checksum = new CRC32C();
     private ByteBuffer block = ByteBuffer.allocate(SnapshotBlock.HEAD_BYTES).position(SnapshotBlock.HEAD_BYTES);
     private long blocks; // the number of blocks written
-    private long unforced; // the bytes written since the last sync
+    private long unsyncedBytes; // the bytes written since the last sync
 
     private SnapshotWriter(DiskFile file, SnapshotHeader header) {
         this.file = file;
@@ -38,7 +38,7 @@ final class SnapshotWriter implements DraftWriter {
     static SnapshotWriter create(Disk disk, String name, SnapshotHeader header) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(disk.create(name), header);
         try {
-            return begun(writer, false);
+            return start(writer, false);
         } catch (IOException e) {
             disk.delete(name);
             throw e;
@@ -60,20 +60,20 @@ final class SnapshotWriter implements DraftWriter {
                 file.close();
             }
         }
-        return same ? Optional.of(begun(new SnapshotWriter(file, header), true)) : Optional.empty();
+        return same ? Optional.of(start(new SnapshotWriter(file, header), true)) : Optional.empty();
     }
 
-    private static SnapshotWriter begun(SnapshotWriter writer, boolean resumed) throws IOException {
-        boolean begun = false;
+    private static SnapshotWriter start(SnapshotWriter writer, boolean resumed) throws IOException {
+        boolean started = false;
         try {
             writer.writeHeader(writer.header);
             if (resumed) {
                 writer.keepCompleteBlocks();
             }
-            begun = true;
+            started = true;
             return writer;
         } finally {
-            if (!begun) {
+            if (!started) {
                 writer.close();
             }
         }
@@ -122,7 +122,7 @@ final class SnapshotWriter implements DraftWriter {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
-        reserve(bytes.remaining());
+        growBuffer(bytes.remaining());
         while (bytes.hasRemaining()) {
             int length = Math.min(bytes.remaining(), block.remaining());
             ByteBuffer part = bytes.slice().limit(length);
@@ -136,7 +136,7 @@ final class SnapshotWriter implements DraftWriter {
     }
 
     /** Grows the buffer towards a whole block, which a small snapshot never needs. */
-    private void reserve(long bytes) {
+    private void growBuffer(long bytes) {
         if (bytes > block.remaining() && block.capacity() < SnapshotBlock.BYTES) {
             long wanted = Math.max(block.position() + bytes, 2L * block.capacity());
             block = ByteBuffer.allocate((int) Math.min(SnapshotBlock.BYTES, wanted))
@@ -152,12 +152,12 @@ final class SnapshotWriter implements DraftWriter {
     }
 
     private void writeBlock(ByteBuffer whole) throws IOException {
-        unforced += whole.remaining();
+        unsyncedBytes += whole.remaining();
         file.writeAll(whole, position(blocks));
         blocks++;
-        if (unforced >= FORCE_EVERY_BYTES) {
+        if (unsyncedBytes >= FORCE_EVERY_BYTES) {
             file.force();
-            unforced = 0;
+            unsyncedBytes = 0;
         }
     }
 

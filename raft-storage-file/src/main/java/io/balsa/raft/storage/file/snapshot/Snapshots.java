@@ -43,7 +43,7 @@ public final class Snapshots implements Closeable {
     private final Disk disk;
     private final Disk draftDisk;
     private final NodeIdentity identity;
-    private final int kept;
+    private final int snapshotsToKeep;
     private final Owner owner;
     private final FilePool pool;
     private final NavigableSet<LogPosition> published = new TreeSet<>(OLDEST_FIRST);
@@ -57,14 +57,15 @@ public final class Snapshots implements Closeable {
     /**
      * Manages the snapshots in this directory.
      *
-     * @param kept how many of the newest to keep
+     * @param snapshotsToKeep how many of the newest to keep
      * @param published the existing snapshots
      */
-    public Snapshots(Disk disk, NodeIdentity identity, int kept, Collection<LogPosition> published, Owner owner) {
+    public Snapshots(
+            Disk disk, NodeIdentity identity, int snapshotsToKeep, Collection<LogPosition> published, Owner owner) {
         this.disk = disk;
         this.draftDisk = new BorrowingDisk(disk, () -> owner.freeSpace() || deleteFallback());
         this.identity = identity;
-        this.kept = kept;
+        this.snapshotsToKeep = snapshotsToKeep;
         this.owner = owner;
         this.pool = new FilePool(disk, owner::allowFileSets, this::syncDirectory);
         this.published.addAll(published);
@@ -100,7 +101,7 @@ public final class Snapshots implements Closeable {
             disk.delete(file);
         }
         SnapshotWriter writer = create(file, new SnapshotHeader(identity, unfinished));
-        return opened(new SnapshotDraft(this, file, unfinished, false, writer));
+        return register(new SnapshotDraft(this, file, unfinished, false, writer));
     }
 
     private List<String> list() throws IOException {
@@ -110,10 +111,11 @@ public final class Snapshots implements Closeable {
     }
 
     /** Fills a local draft with a durable file set. Takes no lock, because hashing may take minutes. */
-    SnapshotInfo writeFiles(String file, SnapshotInfo label, List<SnapshotFile> files, SnapshotFile.Progress progress)
+    SnapshotInfo writeFiles(
+            String file, SnapshotInfo unfinished, List<SnapshotFile> files, SnapshotFile.Progress progress)
             throws IOException {
         FileManifest manifest = new FileSetWriter(draftDisk, pool, progress).write(files);
-        SnapshotInfo info = manifest.describe(label);
+        SnapshotInfo info = manifest.describe(unfinished);
         ManifestFile.write(draftDisk, file, new SnapshotHeader(identity, info), manifest);
         return info;
     }
@@ -135,7 +137,7 @@ public final class Snapshots implements Closeable {
         if (writer == null) {
             writer = new IncomingSnapshot(draftDisk, pool, file, header, create(file, header));
         }
-        return opened(new SnapshotDraft(this, file, announced, true, writer));
+        return register(new SnapshotDraft(this, file, announced, true, writer));
     }
 
     private SnapshotWriter create(String file, SnapshotHeader header) throws IOException {
@@ -177,7 +179,7 @@ public final class Snapshots implements Closeable {
         }
     }
 
-    private SnapshotSink opened(SnapshotDraft next) {
+    private SnapshotSink register(SnapshotDraft next) {
         draft = next;
         return next;
     }
@@ -189,7 +191,7 @@ public final class Snapshots implements Closeable {
     }
 
     /** Allows the next draft, now that this one is committed or closed. */
-    synchronized void ended(SnapshotDraft ended) {
+    synchronized void onDraftEnded(SnapshotDraft ended) {
         if (draft == ended) {
             draft = null;
         }
@@ -215,7 +217,7 @@ public final class Snapshots implements Closeable {
     }
 
     private void syncDirectory() throws IOException {
-        requireSoundDirectory();
+        requireNoFailedDirectorySync();
         try {
             disk.syncDirectory();
         } catch (IOException e) {
@@ -235,7 +237,7 @@ public final class Snapshots implements Closeable {
     }
 
     private void deleteOld() {
-        while (published.size() > kept) {
+        while (published.size() > snapshotsToKeep) {
             try {
                 disk.delete(FileNames.snapshot(published.pollFirst()));
             } catch (IOException e) {
@@ -255,13 +257,13 @@ public final class Snapshots implements Closeable {
     /** Throws if a directory sync has failed. The store checks this in every call, so that its node stops. */
     public void requireUsable() {
         try {
-            requireSoundDirectory();
+            requireNoFailedDirectorySync();
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " can no longer be used: " + e.getMessage(), e);
         }
     }
 
-    private void requireSoundDirectory() throws IOException {
+    private void requireNoFailedDirectorySync() throws IOException {
         IOException failed = directoryFailure;
         if (failed != null) {
             throw new IOException("directory sync failed for a new snapshot: " + failed.getMessage(), failed);

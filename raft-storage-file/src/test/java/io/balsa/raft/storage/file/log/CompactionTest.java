@@ -7,7 +7,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
-import static io.balsa.raft.storage.file.fixture.Stores.take;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,7 +62,7 @@ class CompactionTest {
             if (i % 20 == 0) {
                 storage.sync();
                 assertThat(entries(storage, i - 5, i)).hasSize(6);
-                take(storage, new LogPosition(i, 1), 100);
+                takeSnapshot(storage, new LogPosition(i, 1), 100);
                 storage.compact(i - 10);
             }
             assertThat(disk.list()).hasSizeLessThan(20);
@@ -86,7 +86,7 @@ class CompactionTest {
         storage.append(runOfSize(4, 1, 3800));
         storage.append(runOfSize(5, 1, 3800));
         storage.sync();
-        take(storage, new LogPosition(5, 1), 100);
+        takeSnapshot(storage, new LogPosition(5, 1), 100);
         assertThat(segments(disk)).hasSize(3);
 
         storage.compact(2);
@@ -110,7 +110,7 @@ class CompactionTest {
             storage.append(runOfSize(i, 1, 3800));
         }
         storage.sync();
-        take(storage, new LogPosition(5, 1), 100);
+        takeSnapshot(storage, new LogPosition(5, 1), 100);
         List<String> before = segments(disk).stream().sorted().toList();
         int operations = disk.trace().size();
 
@@ -138,7 +138,7 @@ class CompactionTest {
         storage.append(runOfSize(5, 1, 3600));
         storage.append(run(4, 2, "replaces", "what the segment begins after", "and more"));
         storage.sync();
-        take(storage, new LogPosition(5, 2), 100);
+        takeSnapshot(storage, new LogPosition(5, 2), 100);
         storage.compact(5);
         storage.close();
 
@@ -186,7 +186,7 @@ class CompactionTest {
             wanted.set(i - i % 50);
             if (i % 50 == 0) {
                 storage.sync();
-                take(storage, new LogPosition(i, 1), 100);
+                takeSnapshot(storage, new LogPosition(i, 1), 100);
                 storage.compact(i - 1);
             }
         }

@@ -5,7 +5,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
-import static io.balsa.raft.storage.file.fixture.Stores.isCut;
+import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
 import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
 import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -201,7 +201,7 @@ class CrashEnumerationTest {
         while (cut) {
             FaultyDisk disk = disks.get().cutPowerAt(operation);
             Workload workload = new Workload(disk);
-            cut = isCut(() -> script.run(workload));
+            cut = endsInPowerCut(() -> script.run(workload));
             for (int draw = 0; draw < DRAWS; draw++) {
                 try {
                     check.accept(workload, disk.crash(mode, seededRandom(operation * 31L + draw)));

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("A store never returns a wrong entry or silently loses one")
 class ExhaustiveCorruptionTest {
 
-    private enum Verdict {
+    private enum Outcome {
         UNCHANGED,
         TORN_TAIL,
         REPORTED
@@ -69,7 +69,7 @@ class ExhaustiveCorruptionTest {
 
     private static final class Counts {
 
-        private final Map<Verdict, Integer> withoutRepair = new EnumMap<>(Verdict.class);
+        private final Map<Outcome, Integer> withoutRepair = new EnumMap<>(Outcome.class);
         private int corruptions;
         private int repaired;
         private int lostNothing;
@@ -134,7 +134,7 @@ class ExhaustiveCorruptionTest {
             }
         }
         counts.print(sample, "a bit flipped");
-        assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
+        assertThat(counts.withoutRepair).containsKeys(Outcome.UNCHANGED, Outcome.REPORTED);
         assertThat(counts.repaired).isGreaterThan(500);
     }
 
@@ -155,32 +155,32 @@ class ExhaustiveCorruptionTest {
             }
         }
         counts.print(sample, "truncated");
-        assertThat(counts.withoutRepair).containsKeys(Verdict.UNCHANGED, Verdict.REPORTED);
+        assertThat(counts.withoutRepair).containsKeys(Outcome.UNCHANGED, Outcome.REPORTED);
         assertThat(counts.repaired).isGreaterThan(500);
     }
 
     private static void check(Sample sample, Counts counts, String what, Supplier<FaultyDisk> corrupt) {
         counts.corruptions++;
-        Verdict verdict = withoutRepair(sample, corrupt.get(), what);
-        counts.withoutRepair.merge(verdict, 1, Integer::sum);
-        if (verdict == Verdict.REPORTED) {
+        Outcome outcome = withoutRepair(sample, corrupt.get(), what);
+        counts.withoutRepair.merge(outcome, 1, Integer::sum);
+        if (outcome == Outcome.REPORTED) {
             withRepair(sample, counts, corrupt.get(), what);
         }
     }
 
-    private static Verdict withoutRepair(Sample sample, FaultyDisk disk, String what) {
+    private static Outcome withoutRepair(Sample sample, FaultyDisk disk, String what) {
         Contents found;
         try {
             found = contentsOf(disk);
         } catch (StorageException e) {
             assertThat(e.getMessage()).as(what).contains("the store in memory");
-            return Verdict.REPORTED;
+            return Outcome.REPORTED;
         }
         if (found.equals(sample.whole)) {
-            return Verdict.UNCHANGED;
+            return Outcome.UNCHANGED;
         }
         assertThat(sample.isTorn(found)).as("%s: %s", what, found).isTrue();
-        return Verdict.TORN_TAIL;
+        return Outcome.TORN_TAIL;
     }
 
     /**
@@ -201,13 +201,18 @@ class ExhaustiveCorruptionTest {
         assertThat(found.promised().isAtLeastAsUpToDateAs(whole.last()))
                 .as(what)
                 .isTrue();
-        List<LogEntry> left =
+        List<LogEntry> remaining =
                 entries(storage, found.base().index() + 1, found.last().index());
-        boolean isBeginning = sample.script.everBeganWith(found.base(), left)
-                || left.equals(sample.whole
+        boolean isPrefix = sample.script.everHadPrefix(found.base(), remaining)
+                || remaining.equals(sample.whole
                         .entries()
-                        .subList(0, Math.min(left.size(), sample.whole.entries().size())));
-        assertThat(left.isEmpty() || isBeginning).as("%s: %s", what, left).isTrue();
+                        .subList(
+                                0,
+                                Math.min(
+                                        remaining.size(), sample.whole.entries().size())));
+        assertThat(remaining.isEmpty() || isPrefix)
+                .as("%s: %s", what, remaining)
+                .isTrue();
         if (found.promised().equals(found.last())) {
             counts.lostNothing++;
         } else {

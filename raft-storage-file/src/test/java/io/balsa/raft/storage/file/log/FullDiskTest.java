@@ -32,17 +32,17 @@ class FullDiskTest {
     private static final int RUN = 1000;
 
     private final FaultyDisk disk = new FaultyDisk();
-    private FileStorage storage = started();
+    private FileStorage storage = openStorage();
 
-    private FileStorage started() {
+    private FileStorage openStorage() {
         FileStorage opened = FileStorage.builder(disk).segmentBytes(SEGMENT).build();
         open(opened);
         return opened;
     }
 
-    private FileStorage reopened() {
+    private FileStorage reopen() {
         storage.close();
-        storage = started();
+        storage = openStorage();
         return storage;
     }
 
@@ -66,7 +66,7 @@ class FullDiskTest {
     @Test
     @DisplayName("refuses a run without writing any of it, and accepts it once space is free")
     void refusesARunUntilSpaceIsFree() {
-        disk.leave(0);
+        disk.limitFreeSpace(0);
         long last = fill(1);
         assertThat(last).isPositive();
         List<LogEntry> before = entries(storage, last);
@@ -78,33 +78,33 @@ class FullDiskTest {
         storage.sync();
 
         assertThat(entries(storage, last)).isEqualTo(before);
-        assertThat(entries(reopened(), last + 1)).hasSize((int) last + 1);
+        assertThat(entries(reopen(), last + 1)).hasSize((int) last + 1);
     }
 
     @Test
     @DisplayName("reports the full disk while its reserve still has space for writes in flight")
     void reportsTheFullDiskEarly() {
         assertThat(storage.hasRoom()).isTrue();
-        disk.leave(0);
-        long taken = 0;
+        disk.limitFreeSpace(0);
+        long accepted = 0;
         while (storage.hasRoom()) {
-            storage.append(runOfSize(++taken, 1, RUN));
+            storage.append(runOfSize(++accepted, 1, RUN));
             storage.sync();
         }
-        long last = fill(taken + 1);
+        long last = fill(accepted + 1);
 
-        assertThat(last - taken).as("entries written to the reserve's space").isGreaterThan(SEGMENT / RUN / 2);
+        assertThat(last - accepted).as("entries written to the reserve's space").isGreaterThan(SEGMENT / RUN / 2);
         assertThat(storage.hasRoom()).isFalse();
         disk.removeSpaceLimit();
         assertThat(storage.hasRoom()).isTrue();
-        assertThat(entries(reopened(), last)).hasSize((int) last);
+        assertThat(entries(reopen(), last)).hasSize((int) last);
     }
 
     @Test
     @DisplayName("still stores term and vote, and closes cleanly")
     void storesTermAndVote() {
         storage.writeHardState(voted(1, 1));
-        disk.leave(0);
+        disk.limitFreeSpace(0);
         long last = fill(1);
 
         storage.writeHardState(voted(7, 2));
@@ -124,7 +124,7 @@ class FullDiskTest {
         storage.append(runOfSize(1, 1, rest - header));
         storage.sync();
         assertThat(disk.list()).filteredOn(name -> name.endsWith(".seg")).hasSize(1);
-        reopened();
+        reopen();
     }
 
     @Test
@@ -137,7 +137,7 @@ class FullDiskTest {
             sink.commit();
         }
         assertThat(storage.hasRoom()).isTrue();
-        disk.leave(0);
+        disk.limitFreeSpace(0);
         assertThat(fill(2)).as("the last accepted index").isEqualTo(1);
         assertThatThrownBy(() -> storage.installSnapshot(snapshot)).isInstanceOf(StorageFullException.class);
         storage.writeHardState(voted(3, 1));
@@ -148,7 +148,7 @@ class FullDiskTest {
         storage.installSnapshot(snapshot);
         storage.append(runOfSize(100, 3, RUN));
         storage.sync();
-        assertThat(entries(reopened(), 100, 100)).hasSize(1);
+        assertThat(entries(reopen(), 100, 100)).hasSize(1);
     }
 
     @Test
@@ -156,7 +156,7 @@ class FullDiskTest {
     void reportsAFailedClose() {
         fillSegmentExactly();
         storage.writeHardState(voted(5, 1));
-        disk.leave(0);
+        disk.limitFreeSpace(0);
         assertThatThrownBy(() -> storage.close())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("could not be closed")
@@ -169,8 +169,8 @@ class FullDiskTest {
 
     @Test
     @DisplayName("truncates nothing for a refused run, and accepts that run once space is free")
-    void replacesAfterwards() {
-        disk.leave(0);
+    void truncatesOnlyOnceTheRunFits() {
+        disk.limitFreeSpace(0);
         long last = fill(1);
         assertThatThrownBy(() -> storage.append(runOfSize(last, 2, 8 * SEGMENT)))
                 .isInstanceOf(StorageFullException.class);
@@ -180,14 +180,14 @@ class FullDiskTest {
         storage.append(runOfSize(last, 2, 8 * SEGMENT));
         storage.sync();
 
-        assertThat(reopened().read(last, last, 1).get(0).term()).isEqualTo(2);
+        assertThat(reopen().read(last, last, 1).get(0).term()).isEqualTo(2);
     }
 
     @Test
     @DisplayName("deletes a segment that did not fit, and deletes its reserve on close")
     void leavesNothingBehind() {
         assertThat(storage.hasRoom()).isTrue();
-        disk.leave(100);
+        disk.limitFreeSpace(100);
         fill(1);
         assertThat(disk.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
 
@@ -215,7 +215,7 @@ class FullDiskTest {
     @Test
     @DisplayName("stays usable after a failed snapshot, and takes it once space is free")
     void failsToTakeASnapshot() {
-        disk.leave(0);
+        disk.limitFreeSpace(0);
         long last = fill(1);
         LogPosition position = new LogPosition(last, 1);
         Membership membership = Samples.INITIAL_MEMBERSHIP;

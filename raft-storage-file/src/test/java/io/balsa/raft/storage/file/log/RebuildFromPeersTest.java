@@ -46,7 +46,7 @@ final class RebuildFromPeersTest {
     }
 
     @Test
-    void discardsASnapshotThatHoldsTheBadData() throws Exception {
+    void discardsASnapshotOfDivergedState() throws Exception {
         for (long id = 1; id <= 3; id++) {
             start(builder(id));
         }

@@ -4,7 +4,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
-import static io.balsa.raft.storage.file.fixture.Stores.isCut;
+import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.file.FileStorage;
@@ -26,14 +26,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RecoveryCrashTest {
 
     private static int crashes;
-    private static int cutsOfRecoveries;
+    private static int interruptedRecoveries;
     private static int recoveries;
 
     @AfterAll
     static void print() {
         System.out.printf(
                 "%d crashes (every operation, in each of %d modes), %d power cuts of their recoveries, %d recoveries%n",
-                crashes, Crash.values().length, cutsOfRecoveries, recoveries);
+                crashes, Crash.values().length, interruptedRecoveries, recoveries);
     }
 
     @Tag("long")
@@ -62,18 +62,18 @@ class RecoveryCrashTest {
 
     private static void everyOperationOfTheRecovery(Crash mode, Consumer<Workload> script) {
         int before = crashes;
-        int cutsBefore = cutsOfRecoveries;
+        int cutsBefore = interruptedRecoveries;
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
             Workload workload = new Workload(disk);
-            cut = isCut(() -> script.accept(workload));
+            cut = endsInPowerCut(() -> script.accept(workload));
             crashes++;
             String what = mode + " at operation " + operation;
-            cutRecoveryEverywhere(workload, disk.crash(mode, seededRandom(operation)), mode, what);
+            cutPowerAtEachRecoveryStep(workload, disk.crash(mode, seededRandom(operation)), mode, what);
         }
         assertThat(crashes - before).as("operations of the script").isGreaterThan(80);
-        assertThat(cutsOfRecoveries - cutsBefore)
+        assertThat(interruptedRecoveries - cutsBefore)
                 .as("power cuts during recovery")
                 .isGreaterThan(200 * Crash.values().length);
     }
@@ -114,7 +114,7 @@ class RecoveryCrashTest {
         int number = 0;
         do {
             FaultyDisk next = start.crash(Crash.PROCESS_ONLY, seededRandom(0)).cutPowerAt(number);
-            assertThat(isCut(() -> process.accept(next)))
+            assertThat(endsInPowerCut(() -> process.accept(next)))
                     .as("%s of %s", operation, next.trace())
                     .isTrue();
             disk = next;
@@ -122,14 +122,14 @@ class RecoveryCrashTest {
         return disk.crash(Crash.PROCESS_ONLY, seededRandom(0));
     }
 
-    private static void cutRecoveryEverywhere(Workload workload, FaultyDisk crashed, Crash mode, String what) {
+    private static void cutPowerAtEachRecoveryStep(Workload workload, FaultyDisk crashed, Crash mode, String what) {
         Contents undisturbed = recover(workload, crashed.crash(Crash.PROCESS_ONLY, new Random(0)), what);
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk again = crashed.crash(Crash.PROCESS_ONLY, new Random(0)).cutPowerAt(operation);
-            cut = isCut(() -> contentsOf(again));
+            cut = endsInPowerCut(() -> contentsOf(again));
             for (Crash next : Crash.values()) {
-                cutsOfRecoveries += cut ? 1 : 0;
+                interruptedRecoveries += cut ? 1 : 0;
                 String then = what + ", then " + next + " at operation " + operation + " of the recovery";
                 Contents found = recover(workload, again.crash(next, seededRandom(operation)), then);
                 // After a process crash, unsynced data was still visible, so the second crash may lose it.

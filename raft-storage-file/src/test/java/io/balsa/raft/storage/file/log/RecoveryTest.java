@@ -6,10 +6,10 @@ import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
-import static io.balsa.raft.storage.file.fixture.Stores.isCut;
+import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
 import static io.balsa.raft.storage.file.fixture.Stores.recordBytes;
 import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
-import static io.balsa.raft.storage.file.fixture.Stores.take;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogPosition;
@@ -151,8 +151,8 @@ class RecoveryTest {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
         FileStorage storage = refusingStorage(disk);
         open(storage);
-        take(storage, new LogPosition(2, 1), 0);
-        take(storage, new LogPosition(4, 1), 0);
+        takeSnapshot(storage, new LogPosition(2, 1), 0);
+        takeSnapshot(storage, new LogPosition(4, 1), 0);
         storage.receiveSnapshot(Samples.announced(new LogPosition(9, 1), 10)).close();
         storage.close();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 100);
@@ -196,8 +196,8 @@ class RecoveryTest {
     void everyOutcomeOccurs() {
         Map<String, Integer> seen = new TreeMap<>();
         for (Crash mode : Crash.values()) {
-            noteCrashes(seen, mode, Workload::script);
-            noteCrashes(seen, mode, Workload::snapshots);
+            countOutcomesOfCrashes(seen, mode, Workload::script);
+            countOutcomesOfCrashes(seen, mode, Workload::snapshots);
         }
         System.out.println("recoveries: " + seen);
         assertThat(seen)
@@ -217,19 +217,19 @@ class RecoveryTest {
                         "part kept");
     }
 
-    private static void noteCrashes(Map<String, Integer> seen, Crash mode, Consumer<Workload> script) {
+    private static void countOutcomesOfCrashes(Map<String, Integer> seen, Crash mode, Consumer<Workload> script) {
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
-            cut = isCut(() -> script.accept(new Workload(disk)));
+            cut = endsInPowerCut(() -> script.accept(new Workload(disk)));
             for (int draw = 0; draw < 4; draw++) {
-                note(seen, recoveryOf(disk.crash(mode, seededRandom(operation * 31L + draw))));
+                countOutcomes(seen, recoveryOf(disk.crash(mode, seededRandom(operation * 31L + draw))));
             }
         }
     }
 
     @SuppressWarnings("deprecation") // checks the former names too
-    private static void note(Map<String, Integer> seen, Recovery recovery) {
+    private static void countOutcomes(Map<String, Integer> seen, Recovery recovery) {
         count(seen, "all", true);
         assertThat(recovery.founded()).isEqualTo(recovery.created());
         assertThat(recovery.mending()).isEqualTo(recovery.repair());

@@ -69,7 +69,7 @@ class RepairedStoreTest {
         return disk;
     }
 
-    private static long runAt(int... sizes) {
+    private static long positionAfter(int... sizes) {
         long at = SegmentHeader.BYTES;
         for (int size : sizes) {
             at += RecordHeader.recordBytes(size);
@@ -95,7 +95,7 @@ class RepairedStoreTest {
     @DisplayName("ends before the corruption, and records how far its log reached")
     void recordsItsFormerEnd() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         FileStorage storage = repairingStorage(disk);
 
         StoredState found = open(storage);
@@ -114,7 +114,7 @@ class RepairedStoreTest {
     @SuppressWarnings("deprecation")
     void isRepairedOrRefusedUnderEitherNameOfTheSetting() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         FileStorage.Builder builder = FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES);
 
         FileStorage offByOldName = builder.mendFromPeers(false).build();
@@ -131,7 +131,7 @@ class RepairedStoreTest {
     void isRepaired() {
         FaultyDisk disk = store();
         byte[] before = disk.bytes(FIRST_SEGMENT).clone();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         FileStorage storage = repairingStorage(disk);
         open(storage);
         storage.append(runOfSize(3, 1, 2000));
@@ -143,7 +143,7 @@ class RepairedStoreTest {
         assertThat(between.last()).isEqualTo(new LogPosition(3, 1));
         assertThat(between.promised()).isEqualTo(LAST);
         assertThat(setAside(disk)).hasSize(2);
-        before[(int) runAt(size(1, "a", "b")) + 100] ^= 0x10;
+        before[(int) positionAfter(size(1, "a", "b")) + 100] ^= 0x10;
         assertThat(disk.bytes(FIRST_SEGMENT + FileNames.SET_ASIDE)).isEqualTo(before);
         again.append(runOfSize(4, 1, 1000));
         again.append(runOfSize(5, 2, 1500));
@@ -164,7 +164,7 @@ class RepairedStoreTest {
     void recordsAnUnknownEnd() {
         FaultyDisk disk = store();
         String second = secondSegment(disk);
-        disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) runAt(1600)));
+        disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) positionAfter(1600)));
 
         StoredState found = open(repairingStorage(disk));
 
@@ -271,8 +271,8 @@ class RepairedStoreTest {
     @DisplayName("keeps the later position after a second loss")
     void twoLosses() {
         FaultyDisk disk = store();
-        flip(disk, secondSegment(disk), runAt() + 100);
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, secondSegment(disk), positionAfter() + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         LogPosition first = open(repairingStorage(disk.copy())).promised();
         FileStorage storage = repairingStorage(disk);
         open(storage);
@@ -280,7 +280,7 @@ class RepairedStoreTest {
         storage.append(runOfSize(4, 1, 100));
         storage.sync();
         storage.close();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 70);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 70);
 
         StoredState found = open(repairingStorage(disk));
 
@@ -292,7 +292,7 @@ class RepairedStoreTest {
     @DisplayName("records an unknown end in the current term if the repair marker is corrupt too")
     void corruptMarker() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         open(repairingStorage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
@@ -347,7 +347,7 @@ class RepairedStoreTest {
     @DisplayName("is refused if term and vote are lost too")
     void withoutVote() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         flip(disk, FileNames.HARD_STATE, 100);
         flip(disk, FileNames.HARD_STATE, HardStateFile.SLOT_DISTANCE + 100L);
 
@@ -359,7 +359,7 @@ class RepairedStoreTest {
     @DisplayName("refuses a forced membership")
     void refusesAForcedMembership() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, runAt(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         open(repairingStorage(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
@@ -374,7 +374,7 @@ class RepairedStoreTest {
     @DisplayName("keeps its former end and its vote if the power is cut at any step of the repair")
     void everyOperation(Crash mode) {
         List<FaultyDisk> stores = new ArrayList<>();
-        for (long position : new long[] {20, SegmentHeader.BYTES + 60, runAt(size(1, "a", "b")) + 100}) {
+        for (long position : new long[] {20, SegmentHeader.BYTES + 60, positionAfter(size(1, "a", "b")) + 100}) {
             FaultyDisk disk = store();
             flip(disk, FIRST_SEGMENT, position);
             stores.add(disk);
@@ -388,13 +388,13 @@ class RepairedStoreTest {
         stores.add(snapshot);
 
         int cuts = stores.stream()
-                .mapToInt(corrupt -> cutEverywhere(corrupt, mode))
+                .mapToInt(corrupt -> cutPowerAtEachStep(corrupt, mode))
                 .sum();
 
         assertThat(cuts).isGreaterThan(100);
     }
 
-    private static int cutEverywhere(FaultyDisk corrupt, Crash mode) {
+    private static int cutPowerAtEachStep(FaultyDisk corrupt, Crash mode) {
         StoredState expected = open(repairingStorage(corrupt.copy()));
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = corrupt.copy().cutPowerAt(operation);
@@ -408,7 +408,7 @@ class RepairedStoreTest {
             assertThat(found.last()).as(what).isEqualTo(expected.last());
             assertThat(entries(storage, found.base().index() + 1, found.last().index()))
                     .as(what)
-                    .isEqualTo(allOrNone(found));
+                    .isEqualTo(expectedEntries(found));
             FaultyDisk twice = crashed.crash(Crash.LOSE_ALL, new Random(0));
             assertThat(open(repairingStorage(twice)))
                     .as("after a second recovery, " + what)
@@ -419,7 +419,7 @@ class RepairedStoreTest {
         }
     }
 
-    private static List<LogEntry> allOrNone(StoredState found) {
+    private static List<LogEntry> expectedEntries(StoredState found) {
         return allEntries().subList(0, (int) found.last().index());
     }
 

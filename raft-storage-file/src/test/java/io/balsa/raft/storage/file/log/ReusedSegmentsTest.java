@@ -4,7 +4,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
-import static io.balsa.raft.storage.file.fixture.Stores.take;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,10 +38,10 @@ class ReusedSegmentsTest {
     private static final int RUNS_IN_A_SEGMENT = 14;
 
     private final FaultyDisk disk = new FaultyDisk();
-    private FileStorage storage = started(disk);
+    private FileStorage storage = openStorage(disk);
     private long last;
 
-    private static FileStorage started(Disk disk) {
+    private static FileStorage openStorage(Disk disk) {
         FileStorage opened = FileStorage.builder(disk)
                 .segmentBytes(SEGMENT)
                 .repairFromPeers(false)
@@ -62,7 +62,7 @@ class ReusedSegmentsTest {
     private void fill(int segments) {
         for (int i = 0; i < segments; i++) {
             append(RUNS_IN_A_SEGMENT);
-            take(storage, new LogPosition(last, 1), 100);
+            takeSnapshot(storage, new LogPosition(last, 1), 100);
             storage.compact(last);
         }
     }
@@ -91,7 +91,7 @@ class ReusedSegmentsTest {
 
     @Test
     @DisplayName("neither zero-fills nor creates files, and keeps at most two spares")
-    void fillsNothingWithZeros() {
+    void neitherZeroFillsNorCreatesFiles() {
         fill(4);
         long zeros = disk.zerosWritten();
         int operations = disk.trace().size();
@@ -133,7 +133,7 @@ class ReusedSegmentsTest {
         try (StoreInspection inspection = StoreInspection.of(copy)) {
             report = inspection.verify(StoreInspection.Progress.NONE);
         }
-        FileStorage next = started(crashed);
+        FileStorage next = openStorage(crashed);
 
         assertThat(report.isSound()).isTrue();
         assertThat(report.log().last().index()).isEqualTo(last);
@@ -160,7 +160,7 @@ class ReusedSegmentsTest {
         bytes[positionOf(bytes, lost)] ^= 1;
         crashed.replace(active(), bytes);
 
-        FileStorage next = started(crashed);
+        FileStorage next = openStorage(crashed);
         assertThat(next.recovery()).hasValueSatisfying(recovery -> {
             assertThat(recovery.cutRuns()).isEqualTo(1);
             assertThat(recovery.cutBytes()).isPositive();
@@ -192,7 +192,7 @@ class ReusedSegmentsTest {
         bytes[SegmentHeader.BYTES + RecordHeader.BYTES + 50] ^= 1;
         crashed.replace(active(), bytes);
 
-        assertThatThrownBy(() -> started(crashed))
+        assertThatThrownBy(() -> openStorage(crashed))
                 .isInstanceOf(CorruptionException.class)
                 .hasMessageContaining("the log ends here, but at least");
     }
@@ -203,19 +203,19 @@ class ReusedSegmentsTest {
         fill(6);
         assertThat(storage.hasRoom()).isTrue();
         long spares = spares().size();
-        disk.leave(0);
-        long taken = last;
+        disk.limitFreeSpace(0);
+        long lastBefore = last;
 
         assertThatThrownBy(() -> append(1000)).isInstanceOf(StorageFullException.class);
 
         assertThat(spares).isPositive();
-        assertThat(last - taken).isGreaterThan((spares + 1) * (RUNS_IN_A_SEGMENT - 1));
+        assertThat(last - lastBefore).isGreaterThan((spares + 1) * (RUNS_IN_A_SEGMENT - 1));
         assertThat(spares()).isEmpty();
         assertThat(storage.hasRoom()).isFalse();
         disk.removeSpaceLimit();
         storage.append(run(last, 1, "there is room again"));
         storage.close();
-        assertThat(entries(started(disk), last, last)).hasSize(1);
+        assertThat(entries(openStorage(disk), last, last)).hasSize(1);
     }
 
     @Test
@@ -225,10 +225,10 @@ class ReusedSegmentsTest {
         storage.append(run(++last, 1, "not covered yet"));
         storage.sync();
         assertThat(spares()).isNotEmpty();
-        disk.leave(SEGMENT / 2);
+        disk.limitFreeSpace(SEGMENT / 2);
 
         int before = spares().size();
-        take(storage, new LogPosition(last, 1), SEGMENT);
+        takeSnapshot(storage, new LogPosition(last, 1), SEGMENT);
         assertThat(spares()).hasSizeLessThan(before);
 
         storage.compact(last);
@@ -245,11 +245,11 @@ class ReusedSegmentsTest {
         FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
 
         storage.close();
-        FileStorage next = started(crashed);
+        FileStorage next = openStorage(crashed);
 
         assertThat(spares()).isEmpty();
         assertThat(crashed.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
         assertThat(next.recovery().orElseThrow().deletedFiles()).isPositive();
-        assertThat(started(disk).recovery().orElseThrow().deletedFiles()).isZero();
+        assertThat(openStorage(disk).recovery().orElseThrow().deletedFiles()).isZero();
     }
 }

@@ -6,7 +6,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
-import static io.balsa.raft.storage.file.fixture.Stores.take;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogPosition;
@@ -52,7 +52,7 @@ class ScrubTest {
         storage.close();
     }
 
-    private Optional<Scrub.Damage> scrubbed() {
+    private Optional<Scrub.Damage> scrubUntilFinding() {
         Optional<Scrub.Damage> found = Optional.empty();
         for (int i = 0; i < STEPS && found.isEmpty(); i++) {
             found = storage.scrub().damage();
@@ -67,16 +67,16 @@ class ScrubTest {
     @Test
     @DisplayName("finds nothing in an intact store, and keeps running")
     void intactStore() {
-        take(storage, COVERED, 100_000);
+        takeSnapshot(storage, COVERED, 100_000);
 
-        assertThat(scrubbed()).isEmpty();
+        assertThat(scrubUntilFinding()).isEmpty();
         assertThat(storage.scrub().pauseNanos()).isLessThan(Long.MAX_VALUE);
     }
 
     @Test
     @DisplayName("reads all finished files in a round, at no more than the configured rate")
     void rate() {
-        take(storage, COVERED, 100_000);
+        takeSnapshot(storage, COVERED, 100_000);
         long nanos = 0;
         int rounds = 0;
         long readNanos = 0;
@@ -97,19 +97,19 @@ class ScrubTest {
     void corruptRecord() {
         flip(FIRST_SEGMENT, SegmentHeader.BYTES + 200);
 
-        Scrub.Damage damage = scrubbed().orElseThrow();
+        Scrub.Damage damage = scrubUntilFinding().orElseThrow();
 
         assertThat(damage.finding()).contains(FIRST_SEGMENT).contains("byte " + SegmentHeader.BYTES);
         assertThat(damage.lastIndex()).isEqualTo(1);
         assertThat(storage.scrub().damage())
                 .as("still reported before compaction")
                 .hasValue(damage);
-        take(storage, COVERED, 100_000);
+        takeSnapshot(storage, COVERED, 100_000);
         assertThat(storage.scrub().damage())
                 .as("still reported before compaction")
                 .hasValue(damage);
         storage.compact(damage.lastIndex());
-        assertThat(scrubbed()).isEmpty();
+        assertThat(scrubUntilFinding()).isEmpty();
     }
 
     @Test
@@ -118,7 +118,7 @@ class ScrubTest {
         String second = Stores.secondSegment(disk);
         flip(second, 20);
 
-        Scrub.Damage damage = scrubbed().orElseThrow();
+        Scrub.Damage damage = scrubUntilFinding().orElseThrow();
 
         assertThat(damage.finding()).contains(second).contains("header");
         assertThat(damage.lastIndex()).isEqualTo(3);
@@ -127,10 +127,10 @@ class ScrubTest {
     @Test
     @DisplayName("reports a corrupt snapshot until a newer one exists")
     void corruptSnapshot() {
-        take(storage, COVERED, 100_000);
+        takeSnapshot(storage, COVERED, 100_000);
         flip(FileNames.snapshot(COVERED), 70_000);
 
-        Scrub.Damage damage = scrubbed().orElseThrow();
+        Scrub.Damage damage = scrubUntilFinding().orElseThrow();
 
         assertThat(damage.finding()).contains(FileNames.snapshot(COVERED)).contains("block 1");
         assertThat(damage.lastIndex()).isZero();
@@ -139,7 +139,7 @@ class ScrubTest {
             sink.write(contents(newer, 10));
             sink.commit();
         }
-        assertThat(scrubbed()).isEmpty();
+        assertThat(scrubUntilFinding()).isEmpty();
     }
 
     @Test
@@ -147,21 +147,21 @@ class ScrubTest {
     void compactedMeanwhile() {
         storage.scrub();
         storage.scrub();
-        take(storage, COVERED, 100_000);
+        takeSnapshot(storage, COVERED, 100_000);
         storage.compact(4);
 
-        assertThat(scrubbed()).isEmpty();
+        assertThat(scrubUntilFinding()).isEmpty();
         assertThat(disk.list()).filteredOn(FileNames::isSegment).hasSize(1);
     }
 
     @Test
     @DisplayName("is disabled by a rate of 0")
     void disabled() {
-        FileStorage quiet =
+        FileStorage disabled =
                 FileStorage.builder(new FaultyDisk()).scrubBytesPerSecond(0).build();
-        open(quiet);
+        open(disabled);
 
-        assertThat(quiet.scrub()).isEqualTo(Scrub.NEVER);
-        quiet.close();
+        assertThat(disabled.scrub()).isEqualTo(Scrub.NEVER);
+        disabled.close();
     }
 }

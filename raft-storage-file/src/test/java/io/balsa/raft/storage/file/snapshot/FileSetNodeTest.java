@@ -208,7 +208,7 @@ class FileSetNodeTest {
 
     @Tag("long")
     @Test
-    void aLargeHeldFileIsSkippedInBoundedStepsAndResentIfItsEndIsCorrupt() throws IOException {
+    void aLargePooledFileIsSkippedInBoundedStepsAndResentIfItsEndIsCorrupt() throws IOException {
         Path large = root.resolve("large");
         try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw");
                 FileStorage storage = FileStorage.open(root.resolve("1"))) {

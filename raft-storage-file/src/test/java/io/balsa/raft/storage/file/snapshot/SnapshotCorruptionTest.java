@@ -9,7 +9,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Stores.corruptionOf;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
-import static io.balsa.raft.storage.file.fixture.Stores.take;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -55,8 +55,8 @@ class SnapshotCorruptionTest {
             storage.append(runOfSize(index, 1, 3500));
         }
         storage.sync();
-        take(storage, OLDER, bytes);
-        take(storage, NEWER, bytes);
+        takeSnapshot(storage, OLDER, bytes);
+        takeSnapshot(storage, NEWER, bytes);
         storage.compact(compacted);
         storage.close();
         return disk;
@@ -111,7 +111,7 @@ class SnapshotCorruptionTest {
         FileStorage storage = FileStorage.on(other);
         storage.open(new NodeIdentity("orders", Samples.IDENTITY.node(), 7), Samples.INITIAL_MEMBERSHIP);
         storage.append(run(1, 1, "a", "b", "c", "d"));
-        take(storage, NEWER, SMALL);
+        takeSnapshot(storage, NEWER, SMALL);
         disk.replace(NEWER_FILE, other.bytes(NEWER_FILE));
 
         assertThat(corruptionOf(disk)).hasMessageContaining("belongs to another store, orders/n1/7");
@@ -127,24 +127,24 @@ class SnapshotCorruptionTest {
     }
 
     /** Positions in the header, in each block's checksum and payload, and at the end of the file. */
-    static IntStream places() {
+    static IntStream positions() {
         return IntStream.of(
                 3, 100, 130, 140, 511, 512, 515, 516, 40_000, 66_051, 66_052, 66_060, 131_591, 131_592, 131_600,
                 132_372);
     }
 
     @ParameterizedTest(name = "byte {0}")
-    @MethodSource("places")
+    @MethodSource("positions")
     @DisplayName("falls back to the older snapshot if the log has all later entries, and reports that")
-    void fallsBack(int place) {
+    void fallsBack(int position) {
         FaultyDisk disk = store(2, LARGE);
-        flip(disk, NEWER_FILE, place);
+        flip(disk, NEWER_FILE, position);
         FileStorage storage = refusingStorage(disk);
 
         StoredState state = open(storage);
 
-        int block = (place - HEADER_BYTES) / SnapshotBlock.BYTES;
-        int offset = place < HEADER_BYTES ? 0 : HEADER_BYTES + block * SnapshotBlock.BYTES;
+        int block = (position - HEADER_BYTES) / SnapshotBlock.BYTES;
+        int offset = position < HEADER_BYTES ? 0 : HEADER_BYTES + block * SnapshotBlock.BYTES;
         assertThat(state.snapshot()).hasValue(announced(OLDER, LARGE));
         assertThat(state.base()).isEqualTo(OLDER);
         assertThat(state.last()).isEqualTo(new LogPosition(6, 1));
@@ -153,14 +153,14 @@ class SnapshotCorruptionTest {
         assertThat(report.damaged()).singleElement().asString().contains(NEWER_FILE + ", byte " + offset + ":");
         assertThat(report.deleted()).isEqualTo(1);
         assertThat(storage.openSnapshot(NEWER)).isEmpty();
-        take(storage, NEWER, LARGE);
+        takeSnapshot(storage, NEWER, LARGE);
         storage.close();
         assertThat(contentsOf(disk).state().snapshot()).hasValue(announced(NEWER, LARGE));
     }
 
     @Test
     @DisplayName("opens without a snapshot if the log is complete")
-    void needsNone() {
+    void opensWithoutASnapshot() {
         FaultyDisk disk = store(0, SMALL);
         flip(disk, NEWER_FILE, 600);
         flip(disk, OLDER_FILE, 600);
@@ -174,7 +174,7 @@ class SnapshotCorruptionTest {
         assertThat(disk.list()).doesNotContain(NEWER_FILE, OLDER_FILE);
     }
 
-    private static void exchangeBlocks(FaultyDisk disk, String file) {
+    private static void swapBlocks(FaultyDisk disk, String file) {
         byte[] bytes = disk.bytes(file);
         byte[] first = Arrays.copyOfRange(bytes, HEADER_BYTES, HEADER_BYTES + SnapshotBlock.BYTES);
         System.arraycopy(bytes, HEADER_BYTES + SnapshotBlock.BYTES, bytes, HEADER_BYTES, SnapshotBlock.BYTES);
@@ -184,10 +184,10 @@ class SnapshotCorruptionTest {
 
     @Test
     @DisplayName("detects swapped blocks, both at startup and in a read")
-    void exchangedBlocks() {
+    void swappedBlocks() {
         FaultyDisk disk = store(2, LARGE);
-        exchangeBlocks(disk, NEWER_FILE);
-        exchangeBlocks(disk, OLDER_FILE);
+        swapBlocks(disk, NEWER_FILE);
+        swapBlocks(disk, OLDER_FILE);
         assertThat(corruptionOf(disk.copy())).hasMessageContaining(NEWER_FILE).hasMessageContaining("block 0");
 
         disk.replace(NEWER_FILE, store(2, LARGE).bytes(NEWER_FILE));
@@ -223,9 +223,9 @@ class SnapshotCorruptionTest {
     }
 
     @ParameterizedTest(name = "byte {0}")
-    @MethodSource("places")
+    @MethodSource("positions")
     @DisplayName("resumes a transfer before the first corrupt block")
-    void corruptPartialSnapshot(int place) {
+    void corruptPartialSnapshot(int position) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = refusingStorage(disk);
         open(storage);
@@ -234,14 +234,14 @@ class SnapshotCorruptionTest {
             sink.write(contents(NEWER, LARGE).limit(LARGE - 1));
         }
         storage.close();
-        if (place < disk.bytes(NEWER_FILE + FileNames.PART).length) {
-            flip(disk, NEWER_FILE + FileNames.PART, place);
+        if (position < disk.bytes(NEWER_FILE + FileNames.PART).length) {
+            flip(disk, NEWER_FILE + FileNames.PART, position);
         }
         storage = refusingStorage(disk);
         open(storage);
 
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {
-            int whole = place < HEADER_BYTES ? 0 : Math.min(2, (place - HEADER_BYTES) / SnapshotBlock.BYTES);
+            int whole = position < HEADER_BYTES ? 0 : Math.min(2, (position - HEADER_BYTES) / SnapshotBlock.BYTES);
             assertThat(sink.position()).isEqualTo((long) whole * SnapshotBlock.PAYLOAD_BYTES);
             sink.write(contents(NEWER, LARGE).position((int) sink.position()));
             assertThat(sink.commit()).isEqualTo(announced);

@@ -4,7 +4,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.announced;
 import static io.balsa.raft.storage.file.fixture.Samples.contents;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
-import static io.balsa.raft.storage.file.fixture.Stores.take;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,7 +56,7 @@ class SnapshotFilesTest {
         FileStorage storage = opened(disk);
         int before = disk.trace().size();
 
-        take(storage, at(3), 10);
+        takeSnapshot(storage, at(3), 10);
 
         assertThat(disk.trace().subList(before, disk.trace().size()))
                 .containsExactly(
@@ -94,7 +94,7 @@ class SnapshotFilesTest {
         open(storage);
         storage.append(run(1, 1, "entry ".repeat(20).split(" ", 20)));
         for (int i = 1; i <= 20; i++) {
-            take(storage, at(i), i);
+            takeSnapshot(storage, at(i), i);
         }
         assertThat(snapshotsOn(disk)).hasSize(count).last().isEqualTo(FileNames.snapshot(at(20)));
         storage.close();
@@ -122,7 +122,7 @@ class SnapshotFilesTest {
         for (int operation = 0; operation < 6; operation++) {
             disk.failAt(disk.trace().size() + operation);
             long index = 3;
-            assertThatThrownBy(() -> take(storage, at(index), 10))
+            assertThatThrownBy(() -> takeSnapshot(storage, at(index), 10))
                     .as("operation %d", operation)
                     .isInstanceOf(StorageException.class);
             assertThat(snapshotsOn(disk)).isEmpty();
@@ -131,7 +131,7 @@ class SnapshotFilesTest {
 
         storage.append(run(9, 1, "i"));
         storage.sync();
-        take(storage, at(3), 10);
+        takeSnapshot(storage, at(3), 10);
 
         assertThat(snapshotsOn(disk)).containsExactly(FileNames.snapshot(at(3)));
     }
@@ -142,7 +142,7 @@ class SnapshotFilesTest {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
         disk.failAt(disk.trace().size() + 6);
-        assertThatThrownBy(() -> take(storage, at(3), 10)).isInstanceOf(StorageException.class);
+        assertThatThrownBy(() -> takeSnapshot(storage, at(3), 10)).isInstanceOf(StorageException.class);
 
         assertThatThrownBy(() -> storage.append(run(9, 1, "i")))
                 .isInstanceOf(StorageException.class)
@@ -154,11 +154,11 @@ class SnapshotFilesTest {
     void failedDelete() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        take(storage, at(1), 10);
-        take(storage, at(2), 10);
+        takeSnapshot(storage, at(1), 10);
+        takeSnapshot(storage, at(2), 10);
         disk.failAt(disk.trace().size() + 7);
 
-        take(storage, at(3), 10);
+        takeSnapshot(storage, at(3), 10);
 
         assertThat(snapshotsOn(disk)).hasSize(3);
         assertThat(storage.openSnapshot(at(1))).isEmpty();
@@ -217,10 +217,10 @@ class SnapshotFilesTest {
     void stayReadable() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        take(storage, at(1), 1000);
+        takeSnapshot(storage, at(1), 1000);
         SnapshotSource source = storage.openSnapshot(at(1)).orElseThrow();
-        take(storage, at(2), 10);
-        take(storage, at(3), 10);
+        takeSnapshot(storage, at(2), 10);
+        takeSnapshot(storage, at(3), 10);
         storage.close();
 
         ByteBuffer into = ByteBuffer.allocate(1000);
