@@ -19,7 +19,8 @@ import java.util.Set;
  * advertises}. Either can be stale, because either node can have missed a membership change. The membership's address is
  * tried first, and each failure switches to the other one.
  *
- * <p>Thread-safe and deterministic. Holds all members and the {@value #MAX_NON_MEMBERS} most recently heard non-members.
+ * <p>Thread-safe and deterministic. Holds all members and the {@value #MAX_NON_MEMBERS} non-members that were heard
+ * from most recently.
  */
 public final class AddressBook {
 
@@ -45,7 +46,7 @@ public final class AddressBook {
     /** Records the address that a peer advertises for itself. The caller must have authenticated the peer. */
     public synchronized void learn(NodeId peer, String address) {
         if (!address.equals(advertised.remove(peer))) {
-            listedAddressFailed.remove(peer); // it may work again, and then it takes precedence
+            listedAddressFailed.remove(peer); // the membership's address may work again, so try it first
         }
         advertised.put(peer, address);
         evictNonMembers();

@@ -7,8 +7,9 @@ import java.util.Objects;
 /**
  * An opaque message for a peer.
  *
- * <p>It has parts so that several frames can share the same encoded entries. A transport writes the parts in order, and
- * the receiver gets one buffer. Do not modify the parts; read them only through {@link ByteBuffer#duplicate}.
+ * <p>It consists of several buffers, its parts, so that several frames can share the same encoded entries. A transport
+ * writes the parts in order, and the receiver gets one buffer. Do not modify the parts; read them only through
+ * {@link ByteBuffer#duplicate}.
  *
  * @param group the Raft group
  * @param lane the priority class

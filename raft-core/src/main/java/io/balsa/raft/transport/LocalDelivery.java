@@ -21,7 +21,7 @@ final class LocalDelivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDelivery.class);
 
-    /** How long closing waits for a receiver that blocks against its contract. */
+    /** How long closing waits for a receiver that blocks, in violation of its contract. */
     private static final long RETURN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReentrantLock lock;
@@ -34,7 +34,7 @@ final class LocalDelivery {
     private long sequence;
     private volatile boolean ended; // written with the lock held
 
-    /** {@code isDeliverable} is called with the lock held for each event that is due. */
+    /** Creates the thread. {@code isDeliverable} is called with the lock held for each event that is due. */
     LocalDelivery(ReentrantLock lock, Predicate<LocalEvent> isDeliverable) {
         this.lock = lock;
         this.changed = lock.newCondition();

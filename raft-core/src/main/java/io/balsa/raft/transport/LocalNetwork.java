@@ -93,7 +93,7 @@ public final class LocalNetwork implements AutoCloseable {
     /**
      * Sets the queue capacity per server and lane, in bytes.
      *
-     * @param max 0 or more; at first {@link #DEFAULT_QUEUE_BYTES}
+     * @param max 0 or more; default {@link #DEFAULT_QUEUE_BYTES}
      */
     public void queueBytes(long max) {
         if (max < 0) {
@@ -103,8 +103,8 @@ public final class LocalNetwork implements AutoCloseable {
     }
 
     /**
-     * Drops frames between groups, including those in flight. Unlisted servers form one more group. Replaces any
-     * earlier partition; cuts stay.
+     * Splits the servers into groups, and drops all frames between the groups, including those in flight. Unlisted
+     * servers form one more group. Replaces any earlier partition; links that were {@linkplain #cut cut} stay cut.
      *
      * @throws IllegalArgumentException if a server is in two groups
      */

@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * <p><b>Threads.</b> {@link #bind}, {@link #start}, {@link #advertise}, {@link #members} and {@link #close} are called
  * by one thread at a time. {@link #send} and {@link #flush} are called concurrently and must not block: on overflow,
- * drop and count the frame. These two, {@code advertise} and {@code members} may be called from within
- * {@link Receiver#onFrame}, so hold no lock that they need while calling it.
+ * drop and count the frame. {@code send}, {@code flush}, {@code advertise} and {@code members} may be called from
+ * within {@link Receiver#onFrame}, so do not hold a lock that they need while calling the receiver.
  *
  * <p><b>Interrupts.</b> The thread that delivers a frame may run the node's consensus step, and so write to other
  * peers. An interrupt would close the connection being written to. Interrupt threads that call the {@link Receiver}
@@ -50,8 +50,9 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Why this transport has stopped working for good, for example because a thread of it died. Empty while it works, before
-     * {@link #start} and after {@link #close}. An unreachable peer is not a failure. Called by any thread; never blocks.
+     * Why this transport has failed permanently, for example because one of its threads died. Empty while it works,
+     * before {@link #start} and after {@link #close}. An unreachable peer is not a failure. Called by any thread; never
+     * blocks.
      */
     default Optional<String> failure() {
         return Optional.empty();
@@ -127,13 +128,13 @@ public interface Transport extends AutoCloseable {
         void onUnreachable(NodeId peer);
 
         /**
-         * Reports that a peer's process is dead: its link closed and reconnecting was refused. Call it once per
-         * incarnation, after {@link #onUnreachable} and after delivering all of that process's frames. If the peer was
+         * Reports that a peer's process is dead: its link closed and reconnecting was refused. Call it once per process
+         * of that peer, after {@link #onUnreachable} and after delivering all of that process's frames. If the peer was
          * leader, the others may hold an election without waiting for a timeout, unless they hear from it again.
          *
          * <p>Silence, a timeout, an unreachable address or an error reply is not evidence of death. A transport that
-         * cannot distinguish these must not call this. A false report is safe: the peer is deposed only if a majority
-         * agrees.
+         * cannot distinguish these must not call this. A false report is safe: a leader is replaced only if a majority
+         * votes for another.
          */
         default void onGone(NodeId peer) {}
     }

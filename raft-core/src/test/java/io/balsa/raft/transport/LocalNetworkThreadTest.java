@@ -142,7 +142,7 @@ class LocalNetworkThreadTest {
     }
 
     @Test
-    @DisplayName("has left the receiver by the time its transport's close returns")
+    @DisplayName("returns from the receiver before the transport's close returns")
     void hasReturnedWhenATransportIsClosed() {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch mayReturn = new CountDownLatch(1);

@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain Builder#silenceTimeout silence timeout}. It never retransmits: frames in flight on a broken connection
  * are lost, and Raft retries.
  *
- * <p><b>Authentication.</b> With {@link Builder#tls}, peers must authenticate. Without it, any client that names this
- * cluster and node id is trusted, so other machines are rejected unless {@link Builder#plainHttp} is set.
+ * <p><b>Authentication.</b> With {@link Builder#tls}, peers must authenticate. Without it, a client is trusted if it
+ * merely knows the cluster name and this node's id. Other machines are therefore rejected unless
+ * {@link Builder#plainHttp} is set.
  *
  * <p><b>Mounting.</b> With {@link Builder#mounted}, the transport opens no port, and {@link #handler} serves peers on
  * the application's HTTP server:

@@ -17,9 +17,9 @@ import java.util.Optional;
  * @param dropped the frames not sent
  * @param queuedBytes an upper bound on the wire size of the frames queued for both streams
  * @param roundTrip the recent average round-trip time through the network and both transports; empty until measured
- * @param problem why the stream is not open, as logged; empty during the first connection attempt. While it is open,
- *     it is present only if the peer's address has changed to one that does not reach it, so that the next connection
- *     will fail
+ * @param problem why the stream is not open, as logged; empty during the first connection attempt. An open stream has a
+ *     problem only if the peer's address has changed and the peer is not reachable at the new one, so that the next
+ *     connection will fail
  */
 public record LinkStatus(
         NodeId peer,

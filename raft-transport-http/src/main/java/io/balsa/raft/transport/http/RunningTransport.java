@@ -40,7 +40,7 @@ final class RunningTransport {
     private static final long MAX_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
     private static final long MAX_TIMER_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** A link to a non-member ends after it was unused for at least this many silence timeouts. */
+    /** A link to a non-member is closed after it was unused for at least this many silence timeouts. */
     private static final int UNUSED_SILENCES = 10;
 
     private final NodeIdentity self;

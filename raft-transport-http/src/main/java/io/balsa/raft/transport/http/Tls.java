@@ -80,7 +80,7 @@ public final class Tls {
      *
      * <p>Secrets on later lines are also accepted. To rotate without downtime, finish each step on all nodes: add the
      * new secret as the second line, move it first, then remove the old one. Blank lines and comments are skipped, and
-     * an armoured block counts as one secret.
+     * a block between {@code BEGIN} and {@code END} lines counts as one secret.
      */
     public static Tls sharedSecret(Path file) {
         return new Tls(Optional.of(new SharedSecret(file)), Optional.empty(), (certificate, cluster, node) -> true);
@@ -104,8 +104,9 @@ public final class Tls {
     }
 
     /**
-     * A context with these certificates for a client endpoint or its clients. It supports {@code SSLEngine} but not
-     * {@code SSLSocket}, ignores the certificate rule, and uses renewed files for new handshakes within ten seconds.
+     * A context with these certificates, for the HTTP server that serves application clients, or for those clients. It
+     * supports {@code SSLEngine} but not {@code SSLSocket}, ignores the certificate rule, and uses renewed files for
+     * new handshakes within ten seconds.
      *
      * @throws IOException if the files cannot be used
      * @throws IllegalStateException for a shared secret, which would let a client impersonate any node

@@ -107,7 +107,8 @@ class CertificateRenewalTest {
             TestAuthority.Issued next = oldAuthority.issue(1);
             install(1, next);
             await().until(() -> next.certificate().equals(presented.get(one.id)));
-            // The hello presented it. Wait for the new stream, or the next renewal would share that stream.
+            // So far only the hello has used the new certificate. Wait for the new stream, so that each renewal opens
+            // its own.
             int before = i + 1;
             await().until(() -> one.link().connections() > before);
         }

@@ -102,7 +102,7 @@ class CongestedHostTest {
                 .build();
     }
 
-    /** Without CheckQuorum, the leaders outlast the blocked link. */
+    /** Without CheckQuorum, the leaders stay in place while the link is blocked. */
     private static RaftHost start(long id, Transport transport) {
         RaftHost host = RaftHost.builder()
                 .cluster("shop")

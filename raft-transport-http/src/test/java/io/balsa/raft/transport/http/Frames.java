@@ -49,7 +49,7 @@ public final class Frames {
         FrameEncoder encoder = new FrameEncoder();
         for (ByteBuffer payload : payloads) {
             boolean complete = encoder.write(type, group, List.of(payload), payload.remaining(), out);
-            assertThat(complete).as("it should fit exactly").isTrue();
+            assertThat(complete).as("the frame fits the buffer").isTrue();
         }
         encoder.finishRun(out);
         return out.array();

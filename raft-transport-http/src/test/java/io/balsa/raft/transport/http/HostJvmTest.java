@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class HostJvmTest {
 
-    /** Needs a JVM of its own: on two cores, futures do not use the common pool. */
+    /** Runs in a child JVM with a larger common pool, because futures do not use that pool on two cores. */
     static final class BusyCommonPool {
 
         public static void main(String[] args) {

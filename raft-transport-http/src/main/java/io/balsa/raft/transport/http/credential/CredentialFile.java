@@ -15,7 +15,7 @@ public final class CredentialFile {
 
     private CredentialFile() {}
 
-    /** Reads the file; an exception names it. */
+    /** Reads the file. An exception's message includes the path. */
     public static byte[] read(Path file) throws IOException {
         try {
             return Files.readAllBytes(file);

@@ -132,7 +132,7 @@ public final class HelloHandler {
         if (hello.session().isEmpty()) {
             headers.set(Hello.SESSION, Hello.hex(sessions.open(hello)));
         }
-        onAccepted.accept(hello); // first, so that the peer's first frame can be replied to
+        onAccepted.accept(hello); // before responding, so that this node can reply to the peer's first frame
         RaftHandler.respond(exchange, Hello.ACCEPTED);
     }
 }

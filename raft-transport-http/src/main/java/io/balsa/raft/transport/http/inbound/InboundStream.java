@@ -25,10 +25,13 @@ import java.util.function.BooleanSupplier;
  */
 final class InboundStream {
 
-    /** When the last keep-alive was sent, by the peer's clock, and received, by this node's. */
+    /** The last keep-alive's send time on the peer's clock, and its arrival time on this node's clock. */
     private record Echo(long sentNanos, long receivedNanos) {}
 
-    /** How long {@link #end} waits for a delivery. Only a receiver that blocks, against its contract, takes longer. */
+    /**
+     * How long {@link #end} waits for a delivery. Only a receiver that blocks, in violation of its contract, takes
+     * longer.
+     */
     private static final long MAX_DELIVERY_MILLIS = 200;
 
     private final Hello hello;
@@ -85,7 +88,7 @@ final class InboundStream {
     /**
      * Delivers frames until either side ends the stream.
      *
-     * @throws IOException unless the peer ended the stream between two runs
+     * @throws IOException unless the peer ended the stream between two {@linkplain WireFrame runs of frames}
      */
     void read(InputStream body, int maxFrameBytes, StreamListener listener, Receiver receiver) throws IOException {
         FrameReader frames = new FrameReader(new CountingInputStream(body), maxFrameBytes);

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
  * The thread pool of the standalone server: one thread per request, and so per open stream. When it is full, the server
  * closes new connections. It uses platform threads, because virtual ones triple a stream's latency.
  *
- * <p>The JDK's server has no timeout for a client that stalls in mid-request. So a thread whose request is not
- * {@linkplain #admit admitted} in time is interrupted, which closes its connection. Thread-safe.
+ * <p>The JDK's server has no timeout for a client that stalls in mid-request. A thread is therefore interrupted, which
+ * closes its connection, unless its request finishes in time or is {@linkplain #admit admitted} as an authenticated
+ * stream. Thread-safe.
  */
 public final class ServerThreads extends ThreadPoolExecutor {
 

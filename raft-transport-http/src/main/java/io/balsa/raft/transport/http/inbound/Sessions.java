@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sessions that hellos have granted and no stream has used yet. A session opens one stream. The oldest are evicted,
- * so repeated hellos cannot exhaust memory. Thread-safe.
+ * The session ids that were granted in response to hellos and not used yet. Each id allows one stream to be opened. The
+ * oldest are evicted, so repeated hellos cannot exhaust memory. Thread-safe.
  */
 public final class Sessions {
 

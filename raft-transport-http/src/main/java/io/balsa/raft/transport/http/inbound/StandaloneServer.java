@@ -24,7 +24,10 @@ public final class StandaloneServer {
     private static final List<String> REQUEST_LIMITS =
             List.of("sun.net.httpserver.maxReqTime", "sun.net.httpserver.maxRspTime");
 
-    /** If the backlog is full, a client retries after one second, which is its whole default connect timeout. */
+    /**
+     * A large accept backlog: if it overflows, a client retries only after one second, which is its whole default
+     * connect timeout.
+     */
     private static final int BACKLOG = 1024;
 
     private final HttpServer server;
@@ -66,7 +69,10 @@ public final class StandaloneServer {
         }
     }
 
-    /** The JDK closes a server's selector only after the server has run, and runs only a server that is bound. */
+    /**
+     * Releases a server that failed to bind. The JDK closes its selector only after it has run, so it is bound to a
+     * free loopback port and started first.
+     */
     private static void discard(HttpServer unbound, Exception failure) {
         try {
             unbound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
@@ -147,7 +153,7 @@ public final class StandaloneServer {
         }
     }
 
-    /** Returns at once if no request is being served. */
+    /** Stops the server. Returns at once if no request is being served. */
     public void stop() {
         if (!started) {
             server.start(); // only a running selector releases the port

@@ -48,7 +48,8 @@ public final class Dialer {
 
     private PeerClient newClient() {
         HttpClient.Builder settings = HttpClient.newBuilder()
-                // By default the client tries to upgrade to HTTP/2, which an endless request never completes.
+                // By default the client tries to upgrade to HTTP/2, which never completes for a request that does not
+                // end.
                 .version(HttpClient.Version.HTTP_1_1)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .followRedirects(HttpClient.Redirect.NEVER)
@@ -60,8 +61,9 @@ public final class Dialer {
     }
 
     /**
-     * Runs a task on the calling thread once the pool is shut down: the client's selector thread ends only after it has closed
-     * its connections. Static, because a reference back to the client would keep it from being garbage-collected.
+     * An executor that runs tasks on the calling thread once the pool is shut down, because the client's selector
+     * thread ends only after it has closed its connections. The method is static, because a reference back to the
+     * client would keep it from being garbage-collected.
      */
     private static Executor runningRejectedTasks(ExecutorService threads) {
         return task -> {

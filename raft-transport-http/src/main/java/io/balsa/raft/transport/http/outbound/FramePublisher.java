@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a stream's endless request: publishes queued frames whenever the HTTP client requests more. The client
+ * The body of a stream's long-lived request: publishes queued frames whenever the HTTP client requests more. The client
  * requests one buffer at a time, so each buffer takes all queued frames, up to {@link SendBuffers#MAX_BYTES}.
  *
  * <p>Thread-safe. One calling thread at a time drains the queue, also on behalf of threads that call meanwhile.
@@ -142,7 +142,10 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         }
     }
 
-    /** Runs only on the thread that raised {@code calls} from 0, or on the executor thread that continues for it. */
+    /**
+     * The drain loop. Runs only on the thread that raised {@code drainRequests} from 0, or on the executor thread that
+     * continues for it.
+     */
     private void work(int maxBuffers, int callsSeen) {
         int buffersLeft = maxBuffers;
         int seen = callsSeen;

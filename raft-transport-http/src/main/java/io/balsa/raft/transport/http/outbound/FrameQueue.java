@@ -203,7 +203,7 @@ final class FrameQueue {
         return null;
     }
 
-    /** An upper bound on the wire size of the queued frames; 0 exactly if there is nothing to poll. */
+    /** An upper bound on the wire size of the queued frames; 0 if and only if there is nothing to poll. */
     long bytes() {
         long sum = 0;
         for (LaneQueue lane : byUrgency) {

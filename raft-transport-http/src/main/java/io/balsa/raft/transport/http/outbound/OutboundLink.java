@@ -143,7 +143,7 @@ public final class OutboundLink {
         };
     }
 
-    /** Why the stream is not open. */
+    /** Why the stream is not open or, if it is, why the next dial would fail. */
     Optional<String> problem() {
         return phase == Phase.OPEN ? moveProblem : problem;
     }
@@ -198,7 +198,7 @@ public final class OutboundLink {
         return true;
     }
 
-    /** Checks whether the peer's process is gone, after it closed an inbound stream. */
+    /** Checks whether the peer's process is dead, after it closed an inbound stream. */
     void inboundClosed() {
         timer.execute(() -> losses.inboundClosed(lastKnownAddress()));
     }
@@ -265,7 +265,7 @@ public final class OutboundLink {
         lastActivityNanos = System.nanoTime();
     }
 
-    /** Ends the link for good. May also be called by another thread once the timer has stopped. */
+    /** Ends the link permanently. May also be called by another thread once the timer has stopped. */
     void end() {
         phase = Phase.ENDED;
         Attempt current = attempt;
@@ -363,7 +363,10 @@ public final class OutboundLink {
         current.publisher.keepAlive(services.keepAliveFor(peer));
     }
 
-    /** Asks whether the peer receives this stream. It sends no acknowledgements while it has no link to this node. */
+    /**
+     * Asks the peer whether it still receives this stream. A peer without a link back to this node cannot send
+     * acknowledgements.
+     */
     private void probe(Attempt current) {
         if (current.probing) {
             return;
@@ -378,7 +381,10 @@ public final class OutboundLink {
         });
     }
 
-    /** The open stream would hide a mistyped new address until the next restart, so the peer is asked for this session there. */
+    /**
+     * Checks a changed address by probing it for the current session. The open stream would otherwise hide a mistyped
+     * address until the next restart.
+     */
     private void verifyAddress(Attempt current) {
         Address next = address;
         if (kind != StreamKind.MAIN || next.equals(current.target) || next.equals(current.verified)) {
@@ -424,7 +430,10 @@ public final class OutboundLink {
         losses.lost(lastKnownAddress());
     }
 
-    /** A refusal at the peer's other address, which may be stale, is no evidence that its process is gone. */
+    /**
+     * The address at which the peer was last reached. Its other address may be stale, so a refusal there does not show
+     * that its process is dead.
+     */
     private Address lastKnownAddress() {
         return Objects.requireNonNullElse(reached, address);
     }

@@ -94,7 +94,7 @@ final class PeerClient {
         response.completeExceptionally(cause);
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void finished(CompletableFuture<?> response) {
         requests.remove(response);
         stopIfUnused();
@@ -132,7 +132,10 @@ final class PeerClient {
         }
     }
 
-    /** Calls {@code HttpClient.shutdownNow}, added in JDK 21. Its {@code close} would wait for the endless streams. */
+    /**
+     * Calls {@code HttpClient.shutdownNow}, added in JDK 21. Its {@code close} would wait for the streams, which never
+     * end.
+     */
     private void shutdownNow() {
         try {
             MethodHandles.publicLookup()

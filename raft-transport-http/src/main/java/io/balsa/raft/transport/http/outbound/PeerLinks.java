@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The outbound links of a transport. Every member has one. A non-member that advertised its address gets one with the first
- * frame for it, and loses it when no more frames follow.
+ * The outbound links of a transport. Every member has one. For a non-member that advertised its address, a link is
+ * created by the first frame to it, and closed when it is idle.
  *
  * <p>Thread-safe. Sending over an existing link takes no lock.
  */
@@ -60,7 +60,7 @@ public final class PeerLinks implements StreamListener {
         usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> admit(peer.id(), address)));
     }
 
-    /** A member whose new address is unusable keeps the one it had. */
+    /** The member's address in canonical form. If it is unusable, returns the member's previous address. */
     private Optional<String> usableAddressOf(Member peer) {
         try {
             return Optional.of(

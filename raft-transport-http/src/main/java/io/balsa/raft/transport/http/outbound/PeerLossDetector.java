@@ -9,11 +9,11 @@ import java.net.Proxy;
 import java.net.Socket;
 
 /**
- * Reports a lost stream to the receiver and, given evidence, that the peer's process is gone. The evidence is that the
+ * Reports a lost stream to the receiver, and detects that the peer's process is dead. The process counts as dead if the
  * peer closed its streams and its address then refuses a connection. A dead machine, a network fault or a paused
  * process causes no refusal: the connection times out, or the kernel accepts it.
  *
- * <p>A late heartbeat would make a dead leader look alive, so a peer is reported as gone only after its last inbound
+ * <p>A late heartbeat would make a dead leader look alive, so a peer is reported as dead only after its last inbound
  * stream has been read to the end. Only the timer thread uses this class.
  */
 final class PeerLossDetector {
@@ -40,7 +40,7 @@ final class PeerLossDetector {
         wasAlive = true;
     }
 
-    /** Records a silence timeout, which is no evidence that the process is gone, and returns the reason to log. */
+    /** Records a silence timeout, which does not show that the process is dead, and returns the reason to log. */
     String timedOut() {
         wasAlive = false;
         return "the peer has been silent for " + services.silenceTimeout().toMillis() + " ms";

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class SendBuffers {
 
     /**
-     * Larger buffers are humongous objects for the garbage collector, and make the writing thread cache a direct buffer
-     * of the same size indefinitely.
+     * Larger buffers would be allocated as G1 humongous objects, and would make the writing thread cache a direct
+     * buffer of the same size indefinitely.
      */
     static final int MAX_BYTES = 64 << 10;
 

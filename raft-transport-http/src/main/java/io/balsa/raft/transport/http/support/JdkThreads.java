@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds the threads on which the JDK's HTTP client and server do their I/O. Each has one, never restarts it, and offers no
- * way to ask whether it is alive. A thread inherits the group of its creator, so they are created from a dedicated group.
+ * Finds the threads on which the JDK's HTTP client and server do their I/O. Each has one, never restarts it, and offers
+ * no way to ask whether it is alive. A thread inherits the group of its creator, so this class starts clients and
+ * servers on a thread of a dedicated group.
  *
  * <p>Thread-safe.
  */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Describes certificates and their faults for log messages. */
+/** Describes certificates and their problems for log messages. */
 public final class CertificateText {
 
     private static final int MAX_LENGTH = 200;

@@ -7,7 +7,7 @@ import javax.net.ssl.SSLEngine;
 /** Decides whether a peer's certificate chain, which begins with its own certificate, is trusted. Thread-safe. */
 interface CertificateVerifier {
 
-    /** Verifies a peer that this node dialled. The engine knows the host name that was dialled. */
+    /** Verifies a peer that this node dialled. The engine holds the host name that was dialled. */
     void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException;
 
     /** Verifies a peer that dialled this node, when it connects and periodically afterwards. */

@@ -15,7 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/** Credentials in a PKCS #12 file. Not a record, whose {@code toString} would print the password. */
+/** Credentials in a PKCS #12 file. It is not a record, because a record's {@code toString} would print the password. */
 public final class KeyStoreCredentials implements CredentialSource {
 
     private final Path file;

@@ -12,8 +12,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A trust manager that uses the current credentials and explains each rejection. A server's rejection is explained in
- * the exception. A client's is also reported to a listener, because the JDK's server does not expose failed handshakes.
+ * A trust manager that uses the current credentials and explains each rejection. The exception says why a server or
+ * client was rejected. A rejected client is also reported to a listener, because the JDK's server does not expose
+ * failed handshakes.
  */
 final class RenewingTrust extends X509ExtendedTrustManager {
 
@@ -90,7 +91,9 @@ final class RenewingTrust extends X509ExtendedTrustManager {
         return new CertificateException("this trust manager supports only SSLEngine connections");
     }
 
-    /** Names no CA. Otherwise a client with another CA's certificate might send none, and the reason would be lost. */
+    /**
+     * Returns no CAs. Otherwise a client with another CA's certificate might send none, and the reason would be lost.
+     */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

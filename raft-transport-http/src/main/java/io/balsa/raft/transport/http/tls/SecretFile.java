@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Parses a file of shared secrets: one a line, or one for each armoured block. Text that unrelated files have in common
- * must never count as a secret. That rules out comments, armour, and single lines of a key, the first of which is often a
- * constant header.
+ * Parses a file of shared secrets: one per line, or one per block between {@code BEGIN} and {@code END} lines. Text
+ * that unrelated files have in common must never count as a secret. That rules out comments, the {@code BEGIN} and
+ * {@code END} lines, and single lines of a key, the first of which is often a constant header.
  */
 final class SecretFile {
 
@@ -23,7 +23,10 @@ final class SecretFile {
     /** Colour codes, spaces and control characters that can precede a comment unnoticed. */
     private static final String INVISIBLE = "(?:\\e\\[[\\d;]*m|[\\h\\p{C}])*+";
 
-    /** A random secret can begin with two slashes or a semicolon, but has no spaces. A ruler counts as a comment. */
+    /**
+     * Matches a comment or a separator line. A random secret can begin with two slashes or a semicolon, so such a line
+     * is a comment only if it contains a space.
+     */
     private static final Pattern COMMENT =
             Pattern.compile(INVISIBLE + "(#.*|(//|/\\*|;|--|<!--).*\\s.*|[-=*/;_~]+)", Pattern.DOTALL);
 
@@ -35,14 +38,17 @@ final class SecretFile {
     private static final Pattern BLOCK_ATTRIBUTE =
             Pattern.compile("(Bag Attributes|Key Attributes|friendlyName:|localKeyID:|subject=|issuer=).*");
 
-    /** A full line of openssl or base64, and a last line that is too short to be a secret itself. */
+    /**
+     * Matches a secret that openssl or base64 wrapped: a full line, then a line that is too short to be a secret
+     * itself.
+     */
     private static final Pattern WRAPPED =
             Pattern.compile("(?!\\p{XDigit}+\n)([\\w+/]{64}|[\\w+/]{76})\n([\\w+/=]{4}){1,7}");
 
     private SecretFile() {}
 
     /**
-     * Returns the secrets to accept; this node proves that it knows the first.
+     * Returns the secrets to accept; this node authenticates with the first.
      *
      * @throws IOException if the file is unreadable or malformed; the message never quotes it
      */
@@ -106,8 +112,9 @@ final class SecretFile {
     }
 
     /**
-     * The first release took a UTF-8 byte order mark for a part of the secret. To connect to it, a node whose file has one
-     * proves the marked secret, and every node accepts both forms.
+     * Adds each secret's variant with a UTF-8 byte order mark, which the first release treated as part of the secret.
+     * To stay compatible, every node accepts both variants, and a node whose file has the mark authenticates with that
+     * variant.
      */
     private static List<String> withByteOrderMarks(List<String> secrets, byte[] file) {
         List<String> marked =

@@ -166,7 +166,10 @@ public final class TlsLayer {
                         this::current, this::serverRefusalReason, (client, reason) -> refusals.accept(client, reason)));
     }
 
-    /** A context for client endpoints and their clients, which reloads its files and applies no certificate rule. */
+    /**
+     * A context for application clients and the server that serves them. It reloads its files and applies no
+     * certificate rule.
+     */
     public static SSLContext renewingContext(CredentialSource source) throws IOException {
         RenewingCredentials credentials = new RenewingCredentials(source, Duration.ofSeconds(10));
         return contextOf(
@@ -201,7 +204,8 @@ public final class TlsLayer {
             public void configure(HttpsParameters parameters) {
                 SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
                 wanted.setProtocols(PROTOCOLS);
-                // With 'need', a client without a certificate would get no reason, and this node would log none.
+                // With setNeedClientAuth, a client without a certificate would get no reason, and this node would log
+                // none.
                 wanted.setWantClientAuth(true);
                 parameters.setSSLParameters(wanted);
             }

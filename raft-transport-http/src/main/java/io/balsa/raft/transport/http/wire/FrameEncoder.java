@@ -103,7 +103,8 @@ public final class FrameEncoder {
     }
 
     /**
-     * Adds everything since {@code start} in one update, because each update costs as much as several hundred bytes.
+     * Adds everything since {@code start} in one call, because a call's overhead equals that of checksumming several
+     * hundred bytes.
      */
     private void addToChecksum(int start, ByteBuffer out) {
         int end = out.limit();

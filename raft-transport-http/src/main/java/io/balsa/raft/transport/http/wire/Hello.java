@@ -12,7 +12,8 @@ import java.util.function.Function;
  *
  * @param receiver the node that the sender expects at this address
  * @param incarnation a random number that distinguishes the sender from another process with the same id
- * @param session present in a probe, which asks whether that stream is still received instead of opening one
+ * @param session present in a probe, which opens no stream, but asks whether this session's stream is still being
+ *     received
  * @param address the sender's advertised address, not validated; empty if it has none or is an older release
  */
 public record Hello(
@@ -45,7 +46,7 @@ public record Hello(
     public static final int ACCEPTED = 204;
     public static final int MALFORMED = 400;
 
-    /** Not 401, which would make the client look for a password. */
+    /** Not 401, which the JDK's client would treat as a request for a password. */
     public static final int FORBIDDEN = 403;
 
     public static final int WRONG_PEER = 409;

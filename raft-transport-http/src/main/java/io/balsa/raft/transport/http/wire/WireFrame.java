@@ -3,8 +3,8 @@ package io.balsa.raft.transport.http.wire;
 /**
  * A decoded frame. The consumer owns the payload, which is not copied.
  *
- * <p>Frames travel in <b>runs</b>: consecutive frames of one type and group share a header and a checksum, because a
- * checksum over few bytes costs far more per byte.
+ * <p>Frames travel in <b>runs</b>: consecutive frames of one type and group share a header and a checksum, because
+ * checksumming many small frames separately is slow.
  *
  * @param group the Raft group; 0 in a keep-alive
  */

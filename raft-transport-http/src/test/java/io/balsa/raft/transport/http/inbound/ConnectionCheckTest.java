@@ -19,7 +19,7 @@ import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The transport is mounted in an HTTPS server that requests no client certificates. */
+/** Simulates a transport that is mounted in an HTTPS server that requests no client certificates. */
 @DisplayName("A transport without TLS of its own")
 class ConnectionCheckTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the evidence that a peer's process is dead, which lets the other nodes elect a leader at once. */
-@DisplayName("A peer is reported as gone")
+@DisplayName("A peer's process is reported as dead (onGone)")
 @Timeout(60)
 class GonePeerTest {
 
@@ -48,7 +48,7 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("again after it has restarted and stopped again")
+    @DisplayName("a second time if it restarts and stops again")
     void isReportedAgainAfterARestart() {
         Server two = Server.start(2);
         Server.connect(one, two);
