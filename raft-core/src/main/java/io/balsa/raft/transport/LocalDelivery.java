@@ -28,7 +28,7 @@ final class LocalDelivery {
     private final Condition changed;
     private final Condition returned;
     private final Predicate<LocalEvent> isDeliverable;
-    private final PriorityQueue<LocalEvent> waiting = new PriorityQueue<>();
+    private final PriorityQueue<LocalEvent> queue = new PriorityQueue<>();
     private final Thread thread;
     private @Nullable LocalServer delivering;
     private long sequence;
@@ -50,15 +50,15 @@ final class LocalDelivery {
 
     void add(long delayNanos, LocalServer to, NodeId peer, Optional<Frame> frame) {
         LocalEvent event = new LocalEvent(System.nanoTime() + delayNanos, sequence++, to, peer, frame);
-        waiting.add(event);
-        if (waiting.element().sequence() == event.sequence()) {
+        queue.add(event);
+        if (queue.element().sequence() == event.sequence()) {
             changed.signal();
         }
     }
 
     List<LocalEvent> removeFor(LocalServer server) {
         List<LocalEvent> removed = new ArrayList<>();
-        waiting.removeIf(event -> event.to() == server && removed.add(event));
+        queue.removeIf(event -> event.to() == server && removed.add(event));
         return removed;
     }
 
@@ -129,12 +129,12 @@ final class LocalDelivery {
             delivering = null;
             returned.signalAll();
             while (!ended) {
-                LocalEvent first = waiting.peek();
+                LocalEvent first = queue.peek();
                 if (first == null) {
                     changed.await();
                 } else if (first.dueNanos() - System.nanoTime() > 0) {
                     changed.awaitNanos(first.dueNanos() - System.nanoTime());
-                } else if (isDeliverable.test(waiting.remove())) {
+                } else if (isDeliverable.test(queue.remove())) {
                     delivering = first.to();
                     return Optional.of(first);
                 }

@@ -52,7 +52,7 @@ final class LocalFaults {
         cutLinks.clear();
     }
 
-    boolean cuts(NodeId from, NodeId to) {
+    boolean isCut(NodeId from, NodeId to) {
         return cutLinks.contains(new Link(from, to)) || groupOf(from) != groupOf(to);
     }
 
@@ -62,13 +62,13 @@ final class LocalFaults {
 
     /** How many copies of a frame arrive: 0 if it is lost, 2 if it is duplicated. */
     int drawCopies() {
-        if (happens(loss)) {
+        if (draw(loss)) {
             return 0;
         }
-        return happens(duplication) ? 2 : 1;
+        return draw(duplication) ? 2 : 1;
     }
 
-    private boolean happens(double probability) {
+    private boolean draw(double probability) {
         return probability > 0 && random.nextDouble() < probability;
     }
 

@@ -75,19 +75,19 @@ public final class LocalNetwork implements AutoCloseable {
         if (least.isNegative() || most.compareTo(least) < 0 || most.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("the delay range " + least + " to " + most + " is invalid");
         }
-        change(() -> faults.delay(least.toNanos(), most.toNanos()));
+        runLocked(() -> faults.delay(least.toNanos(), most.toNanos()));
     }
 
     /** Sets the probability of dropping each later frame, from 0 (the default) to 1. */
     public void loss(double probability) {
         requireProbability(probability);
-        change(() -> faults.loss(probability));
+        runLocked(() -> faults.loss(probability));
     }
 
     /** Sets the probability of delivering each later frame twice, from 0 (the default) to 1. */
     public void duplication(double probability) {
         requireProbability(probability);
-        change(() -> faults.duplication(probability));
+        runLocked(() -> faults.duplication(probability));
     }
 
     /**
@@ -99,7 +99,7 @@ public final class LocalNetwork implements AutoCloseable {
         if (max < 0) {
             throw new IllegalArgumentException("a queue cannot hold " + max + " bytes");
         }
-        change(() -> queueBytes = max);
+        runLocked(() -> queueBytes = max);
     }
 
     /**
@@ -118,19 +118,19 @@ public final class LocalNetwork implements AutoCloseable {
                 }
             }
         }
-        change(() -> faults.partition(groupOf));
+        runLocked(() -> faults.partition(groupOf));
     }
 
     /** Drops all frames in one direction of a link, including those in flight. */
     public void cut(NodeId from, NodeId to) {
         Objects.requireNonNull(from, "from");
         Objects.requireNonNull(to, "to");
-        change(() -> faults.cut(from, to));
+        runLocked(() -> faults.cut(from, to));
     }
 
     /** Ends every partition and every cut. Delay, loss and duplication stay as they are. */
     public void heal() {
-        change(faults::heal);
+        runLocked(faults::heal);
     }
 
     /** The number of frames delivered to receivers; a duplicated frame counts twice. */
@@ -170,23 +170,23 @@ public final class LocalNetwork implements AutoCloseable {
             }
             LocalServer server = new LocalServer(self, receiver, delivery);
             servers.put(key, server);
-            servers.values().forEach(peer -> peer.forgetUnreachable(self.node()));
+            servers.values().forEach(peer -> peer.markReachable(self.node()));
             return server;
         });
     }
 
     void advertise(LocalServer server, String address) {
-        change(() -> server.advertise(address));
+        runLocked(() -> server.advertise(address));
     }
 
     void members(LocalServer server, Collection<Member> peers) {
-        change(() -> server.peers(peers));
+        runLocked(() -> server.peers(peers));
     }
 
     void send(LocalServer from, NodeId to, Frame frame) {
         int bytes = frame.sizeBytes();
-        change(() -> {
-            if (!isAttached(from) || !from.canSendTo(to) || bytes > Frame.MAX_BYTES || faults.cuts(from.node(), to)) {
+        runLocked(() -> {
+            if (!isAttached(from) || !from.canSendTo(to) || bytes > Frame.MAX_BYTES || faults.isCut(from.node(), to)) {
                 droppedFrames++;
                 return;
             }
@@ -206,12 +206,12 @@ public final class LocalNetwork implements AutoCloseable {
 
     /** Counts a frame that a transport had to drop because it is not started or closed. */
     void drop() {
-        change(() -> droppedFrames++);
+        runLocked(() -> droppedFrames++);
     }
 
     /** Removes a server. After this returns, no call to its receiver is in progress or will begin. */
     void detach(LocalServer server) {
-        change(() -> {
+        runLocked(() -> {
             if (!servers.remove(new ServerKey(server.cluster(), server.node()), server)) {
                 return;
             }
@@ -233,8 +233,8 @@ public final class LocalNetwork implements AutoCloseable {
     private boolean wouldSeeClose(LocalServer peer, LocalServer gone) {
         return peer.cluster().equals(gone.cluster())
                 && peer.hasPeer(gone.node())
-                && !faults.cuts(gone.node(), peer.node())
-                && !faults.cuts(peer.node(), gone.node());
+                && !faults.isCut(gone.node(), peer.node())
+                && !faults.isCut(peer.node(), gone.node());
     }
 
     private boolean isAttached(LocalServer server) {
@@ -242,17 +242,17 @@ public final class LocalNetwork implements AutoCloseable {
     }
 
     private void enqueue(LocalServer from, LocalServer to, Frame frame, int bytes) {
-        if (to.waitingBytes(frame.lane()) + bytes > queueBytes) {
+        if (to.queuedBytes(frame.lane()) + bytes > queueBytes) {
             droppedFrames++;
             return;
         }
         to.learnAddressOf(from);
-        to.addWaitingBytes(frame.lane(), bytes);
+        to.addQueuedBytes(frame.lane(), bytes);
         to.delivery().add(faults.drawDelayNanos(), to, from.node(), Optional.of(frame));
     }
 
     private static void reportUnreachable(LocalServer server, NodeId peer) {
-        if (server.rememberUnreachable(peer)) {
+        if (server.markUnreachable(peer)) {
             server.delivery().add(0, server, peer, Optional.empty());
         }
     }
@@ -263,8 +263,8 @@ public final class LocalNetwork implements AutoCloseable {
             return true;
         }
         Frame frame = event.frame().get();
-        event.to().addWaitingBytes(frame.lane(), -frame.sizeBytes());
-        boolean lost = faults.cuts(event.peer(), event.to().node());
+        event.to().addQueuedBytes(frame.lane(), -frame.sizeBytes());
+        boolean lost = faults.isCut(event.peer(), event.to().node());
         deliveredFrames += lost ? 0 : 1;
         droppedFrames += lost ? 1 : 0;
         return !lost;
@@ -276,7 +276,7 @@ public final class LocalNetwork implements AutoCloseable {
         }
     }
 
-    private void change(Runnable action) {
+    private void runLocked(Runnable action) {
         lock.lock();
         try {
             action.run();

@@ -19,7 +19,7 @@ final class LocalServer {
     private final NodeIdentity identity;
     private final Transport.Receiver receiver;
     private final LocalDelivery delivery;
-    private final Map<Lane, Long> waitingBytes = new EnumMap<>(Lane.class);
+    private final Map<Lane, Long> queuedBytes = new EnumMap<>(Lane.class);
     private final Set<NodeId> unreachable = new HashSet<>();
     private final AddressBook addresses = new AddressBook();
     private Optional<String> advertised = Optional.empty();
@@ -67,20 +67,20 @@ final class LocalServer {
         return addresses.isMember(peer);
     }
 
-    long waitingBytes(Lane lane) {
-        return waitingBytes.getOrDefault(lane, 0L);
+    long queuedBytes(Lane lane) {
+        return queuedBytes.getOrDefault(lane, 0L);
     }
 
-    void addWaitingBytes(Lane lane, int bytes) {
-        waitingBytes.merge(lane, (long) bytes, Long::sum);
+    void addQueuedBytes(Lane lane, int bytes) {
+        queuedBytes.merge(lane, (long) bytes, Long::sum);
     }
 
     /** Marks the peer as unreachable, and returns false if it already was. */
-    boolean rememberUnreachable(NodeId peer) {
+    boolean markUnreachable(NodeId peer) {
         return unreachable.add(peer);
     }
 
-    void forgetUnreachable(NodeId peer) {
+    void markReachable(NodeId peer) {
         unreachable.remove(peer);
     }
 }

@@ -30,15 +30,15 @@ final class LocalTransport implements Transport {
 
     @Override
     public void advertise(String address) {
-        network.advertise(started(), address);
+        network.advertise(requireStarted(), address);
     }
 
     @Override
     public void members(Collection<Member> peers) {
-        network.members(started(), peers);
+        network.members(requireStarted(), peers);
     }
 
-    private LocalServer started() {
+    private LocalServer requireStarted() {
         LocalServer started = server;
         if (started == null) {
             throw new IllegalStateException("the transport is not started");

@@ -125,7 +125,7 @@ class LocalNetworkFaultsTest {
 
     @Test
     @DisplayName("does not report a cut to the sender")
-    void isSilentAboutACut() {
+    void doesNotReportACut() {
         network.cut(N1, N2);
         one.send(2, "lost");
 
@@ -150,7 +150,7 @@ class LocalNetworkFaultsTest {
 
     @Test
     @DisplayName("loses about the configured share of frames")
-    void losesAShare() {
+    void losesTheConfiguredShare() {
         network.loss(0.25);
 
         IntStream.range(0, 10_000).forEach(i -> one.send(2, "x"));

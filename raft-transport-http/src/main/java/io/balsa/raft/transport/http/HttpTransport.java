@@ -300,7 +300,7 @@ public final class HttpTransport implements Transport {
     /** Builds an {@link HttpTransport}. Not thread-safe. */
     public static final class Builder {
 
-        private static final Duration LONGEST = Duration.ofHours(1);
+        private static final Duration MAX_DURATION = Duration.ofHours(1);
         private static final int MIN_QUEUE_BYTES = 1 << 10;
         private static final int MAX_QUEUE_BYTES = 1 << 30;
 
@@ -451,14 +451,14 @@ public final class HttpTransport implements Transport {
         private static Duration checked(Duration duration, String name) {
             Objects.requireNonNull(duration, name);
             require(
-                    duration.compareTo(Duration.ofMillis(1)) >= 0 && duration.compareTo(LONGEST) <= 0,
+                    duration.compareTo(Duration.ofMillis(1)) >= 0 && duration.compareTo(MAX_DURATION) <= 0,
                     name + " must be 1 ms to 1 hour, not " + duration);
             return duration;
         }
 
-        private static void require(boolean condition, String sentence) {
+        private static void require(boolean condition, String message) {
             if (!condition) {
-                throw new IllegalArgumentException(sentence);
+                throw new IllegalArgumentException(message);
             }
         }
     }

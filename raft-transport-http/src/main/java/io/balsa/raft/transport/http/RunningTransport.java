@@ -41,7 +41,7 @@ final class RunningTransport {
     private static final long MAX_TIMER_CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** A link to a non-member is closed after it was unused for at least this many silence timeouts. */
-    private static final int UNUSED_SILENCES = 10;
+    private static final int IDLE_LINK_SILENCE_TIMEOUTS = 10;
 
     private final NodeIdentity self;
     private final HttpTransportOptions options;
@@ -123,7 +123,7 @@ final class RunningTransport {
         lastTickNanos = System.nanoTime();
         long interval = options.keepAliveInterval().toNanos();
         timer.scheduleWithFixedDelay(this::tick, interval, interval, TimeUnit.NANOSECONDS);
-        long unusedNanos = options.silenceTimeout().toNanos() * UNUSED_SILENCES;
+        long unusedNanos = options.silenceTimeout().toNanos() * IDLE_LINK_SILENCE_TIMEOUTS;
         timer.scheduleWithFixedDelay(links::endUnused, unusedNanos, unusedNanos, TimeUnit.NANOSECONDS);
         tls.ifPresent(this::monitorCertificates);
     }

@@ -69,7 +69,7 @@ class FailOverTest {
 
     @Test
     @DisplayName("at startup, or after its leader's transport has closed")
-    void electsAtOnce() {
+    void electsWithoutWaitingForTheTimeout() {
         start();
         RaftNode first = awaitLeaderAfter(0);
         first.propose(new byte[] {1}).join(); // at least one follower now knows the leader

@@ -36,7 +36,7 @@ class HelloTest {
     @DisplayName("is answered with the node's identity and a session")
     void isAccepted() throws IOException {
         try (RawPeer peer = new RawPeer(server.transport.port())) {
-            Response response = peer.sayHello(RawPeer.hello());
+            Response response = peer.sendHello(RawPeer.hello());
 
             assertThat(response.status()).isEqualTo(204);
             assertThat(response.headers())
@@ -64,7 +64,7 @@ class HelloTest {
     @DisplayName("that is invalid is refused with a reason and no body")
     void isRefused(String header, String value, int status, String reason) throws IOException {
         try (RawPeer peer = new RawPeer(server.transport.port())) {
-            Response response = peer.sayHello(RawPeer.helloWith(header, value));
+            Response response = peer.sendHello(RawPeer.helloWith(header, value));
 
             assertThat(response.status()).isEqualTo(status);
             assertThat(response.headers())
@@ -84,7 +84,7 @@ class HelloTest {
         headers.remove(header);
 
         try (RawPeer peer = new RawPeer(server.transport.port())) {
-            Response response = peer.sayHello(headers);
+            Response response = peer.sendHello(headers);
 
             assertThat(response.status()).isEqualTo(400);
             assertThat(response.headers()).containsEntry(Hello.REASON, "the header '" + header + "' is missing");
@@ -104,7 +104,7 @@ class HelloTest {
             Map<String, String> hello = RawPeer.helloWith(Hello.STORE, store);
             hello.put(Hello.INCARNATION, "2");
 
-            Response response = second.sayHello(hello);
+            Response response = second.sendHello(hello);
 
             assertThat(response.status()).isEqualTo(409);
             assertThat(response.headers().get(Hello.REASON))
@@ -116,15 +116,15 @@ class HelloTest {
     @DisplayName("from a node with a new store is accepted, and logged once")
     void acceptsANodeThatLostItsStore() throws IOException {
         try (RawPeer first = new RawPeer(server.transport.port())) {
-            assertThat(first.sayHello(RawPeer.hello()).status()).isEqualTo(204);
+            assertThat(first.sendHello(RawPeer.hello()).status()).isEqualTo(204);
         }
 
         try (LogCapture log = new LogCapture();
                 RawPeer wiped = new RawPeer(server.transport.port());
                 RawPeer again = new RawPeer(server.transport.port())) {
-            assertThat(wiped.sayHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
+            assertThat(wiped.sendHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
                     .isEqualTo(204);
-            assertThat(again.sayHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
+            assertThat(again.sendHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
                     .isEqualTo(204);
 
             assertThat(log.linesWith("reconnected with a different store")).hasSize(1);
@@ -178,7 +178,7 @@ class HelloTest {
 
             Map<String, String> hello = RawPeer.helloWith(Hello.PROTOCOL, "1-2");
             hello.put(Hello.TO, "2");
-            assertThat(peer.sayHello(hello).headers()).containsEntry(Hello.PROTOCOL, "2");
+            assertThat(peer.sendHello(hello).headers()).containsEntry(Hello.PROTOCOL, "2");
         }
     }
 

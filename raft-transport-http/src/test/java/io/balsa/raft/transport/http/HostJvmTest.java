@@ -79,12 +79,12 @@ class HostJvmTest {
 
     @Test
     void neverAsksForAProxy() {
-        List<URI> asked = new CopyOnWriteArrayList<>();
+        List<URI> lookups = new CopyOnWriteArrayList<>();
         ProxySelector before = ProxySelector.getDefault();
         ProxySelector.setDefault(new ProxySelector() {
             @Override
             public List<Proxy> select(URI uri) {
-                asked.add(uri);
+                lookups.add(uri);
                 return List.of(Proxy.NO_PROXY);
             }
 
@@ -102,7 +102,7 @@ class HostJvmTest {
             ProxySelector.setDefault(before);
         }
 
-        assertThat(asked).isEmpty();
+        assertThat(lookups).isEmpty();
     }
 
     @Test

@@ -64,28 +64,28 @@ class LatencyTest {
     @ParameterizedTest(name = "of {0} bytes")
     @ValueSource(ints = {256, 16 << 10})
     @DisplayName("waits for no delayed acknowledgement")
-    void isShort(int bytes) throws InterruptedException {
-        assertShort(roundTrips(Frames.sized(Lane.ENTRIES, 1, bytes), 1000));
+    void hasNoDelayedAck(int bytes) throws InterruptedException {
+        assertNoDelayedAck(roundTrips(Frames.sized(Lane.ENTRIES, 1, bytes), 1000));
     }
 
     @Test
     @DisplayName("of a hello waits for no delayed acknowledgement")
-    void isShortForAHello() throws IOException {
+    void hasNoDelayedAckForAHello() throws IOException {
         long[] nanos = new long[200];
         try (RawPeer peer = new RawPeer(echo.port())) {
             for (int i = 0; i < nanos.length; i++) {
                 long start = System.nanoTime();
-                assertThat(peer.sayHello(RawPeer.helloWith(Hello.TO, "2")).status())
+                assertThat(peer.sendHello(RawPeer.helloWith(Hello.TO, "2")).status())
                         .isEqualTo(204);
                 nanos[i] = System.nanoTime() - start;
             }
         }
-        assertShort(nanos);
+        assertNoDelayedAck(nanos);
     }
 
     @Test
     @DisplayName("is not delayed by another peer that reads nothing")
-    void isShortBesideAStalledPeer() throws Exception {
+    void isNotDelayedByAStalledPeer() throws Exception {
         try (SilentPeer silent = SilentPeer.afterHello(4)) {
             caller.members(List.of(Member.of(2, echo.address()), Member.of(4, "127.0.0.1:" + silent.port())));
             await().until(() -> silent.streams() == 1);
@@ -95,13 +95,13 @@ class LatencyTest {
                 caller.flush();
             }
 
-            assertShort(roundTrips(Frames.sized(Lane.ENTRIES, 1, 256), 1000));
+            assertNoDelayedAck(roundTrips(Frames.sized(Lane.ENTRIES, 1, 256), 1000));
         }
     }
 
     @Test
     @DisplayName("is not delayed by a snapshot transfer")
-    void isShortBesideASnapshot() throws InterruptedException {
+    void isNotDelayedByASnapshot() throws InterruptedException {
         Frame chunk = Frames.sized(Lane.BULK, 1, 1 << 20);
         long[] nanos = new long[1000];
         for (int i = 0; i < nanos.length; i++) {
@@ -111,11 +111,11 @@ class LatencyTest {
             nanos[i] = roundTrips(Frames.sized(Lane.HEARTBEAT, 1, 64), 1)[0];
         }
 
-        assertShort(nanos);
+        assertNoDelayedAck(nanos);
         assertThat(caller.links().get(0).sent().bytes()).isGreaterThan(10 << 20);
     }
 
-    private static void assertShort(long[] nanos) {
+    private static void assertNoDelayedAck(long[] nanos) {
         Arrays.sort(nanos);
         assertThat(nanos[nanos.length * 9 / 10]).isLessThan(DELAYED_ACKNOWLEDGEMENT_NANOS);
     }

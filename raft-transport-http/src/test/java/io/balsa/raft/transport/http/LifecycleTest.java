@@ -160,7 +160,7 @@ class LifecycleTest {
     @Test
     @DisplayName("closes promptly while it dials a peer that hangs")
     void closesInTimeWhileDialling() throws IOException {
-        try (SilentPeer silent = SilentPeer.fromTheStart()) {
+        try (SilentPeer silent = SilentPeer.neverResponding()) {
             Server one = Server.start(1);
             one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             await().until(() -> silent.connections() > 0);

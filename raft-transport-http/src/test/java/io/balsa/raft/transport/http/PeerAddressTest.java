@@ -68,7 +68,7 @@ class PeerAddressTest {
                 RawPeer peer = new RawPeer(one.transport.port())) {
             Map<String, String> hello = RawPeer.helloWith(Hello.ADDRESS, nine.transport.address());
             hello.put(header, value);
-            peer.sayHello(hello);
+            peer.sendHello(hello);
 
             one.send(nine, 1);
 

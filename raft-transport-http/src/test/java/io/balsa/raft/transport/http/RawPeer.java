@@ -60,7 +60,7 @@ public final class RawPeer implements AutoCloseable {
         return headers;
     }
 
-    public Response sayHello(Map<String, String> headers) throws IOException {
+    public Response sendHello(Map<String, String> headers) throws IOException {
         StringBuilder request =
                 new StringBuilder("POST /raft/v1/hello HTTP/1.1\r\nHost: test\r\nContent-Length: 0\r\n");
         headers.forEach(
@@ -71,7 +71,7 @@ public final class RawPeer implements AutoCloseable {
 
     /** Sends a hello and opens a stream with its session. */
     public void openStream() throws IOException {
-        beginStream(sayHello(hello()).session());
+        beginStream(sendHello(hello()).session());
     }
 
     public void beginStream(String session) throws IOException {

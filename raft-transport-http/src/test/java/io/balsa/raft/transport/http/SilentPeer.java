@@ -19,7 +19,7 @@ public final class SilentPeer implements AutoCloseable {
     private final String helloResponse;
 
     /** Responds to nothing, not even a hello. */
-    public static SilentPeer fromTheStart() throws IOException {
+    public static SilentPeer neverResponding() throws IOException {
         return new SilentPeer("");
     }
 
@@ -84,7 +84,7 @@ public final class SilentPeer implements AutoCloseable {
     }
 
     private static void startDaemon(Runnable work) {
-        Thread thread = new Thread(work, "mute-peer");
+        Thread thread = new Thread(work, "silent-peer");
         thread.setDaemon(true);
         thread.start();
     }

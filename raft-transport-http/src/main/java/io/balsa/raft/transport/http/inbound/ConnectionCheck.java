@@ -21,8 +21,8 @@ public record ConnectionCheck(Optional<TlsLayer> tls, boolean plainAllowed) {
                     ? tls.get().clientRefusalReason(secured.getSSLSession(), sender.cluster(), sender.node())
                     : Optional.of("the client connected without TLS");
         }
-        boolean here = exchange.getLocalAddress().getAddress().isLoopbackAddress();
-        return here || plainAllowed
+        boolean isLoopback = exchange.getLocalAddress().getAddress().isLoopbackAddress();
+        return isLoopback || plainAllowed
                 ? Optional.empty()
                 : Optional.of("this server rejects remote connections without TLS; set tls(...) or plainHttp()");
     }

@@ -122,7 +122,7 @@ final class InboundStream {
     }
 
     private void deliver(WireFrame frame, StreamListener listener, Receiver receiver) throws FrameException {
-        if (!frame.type().fits(hello.kind())) {
+        if (!frame.type().isAllowedOn(hello.kind())) {
             throw new FrameException("a " + frame.type() + " frame came on the " + hello.kind() + " stream");
         }
         if (frame.type() == FrameType.KEEP_ALIVE) {

@@ -43,7 +43,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         public void cancel() {}
     }
 
-    private static final int WITHOUT_LIMIT = Integer.MAX_VALUE;
+    private static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** How many buffers the flushing thread writes itself: waking another thread costs more than a second write. */
     private static final int FLUSHED_BUFFERS = 2;
@@ -57,10 +57,10 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private final AtomicReference<@Nullable ByteBuffer> keepAlive = new AtomicReference<>();
     private final AtomicReference<Flow.@Nullable Subscriber<? super ByteBuffer>> subscriber = new AtomicReference<>();
     private final AtomicLong demand = new AtomicLong();
-    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicInteger drainRequests = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean finishing;
-    private int framesBegun; // since the last buffer; used only by the draining thread
+    private int framesInBuffer; // since the last buffer; used only by the draining thread
 
     FramePublisher(FrameQueue queue, SendBuffers buffers, LinkCounters counters, Executor executor, Listener listener) {
         this.queue = queue;
@@ -77,7 +77,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         }
         // A write by an interrupted thread would close the connection.
         if (Thread.currentThread().isInterrupted()) {
-            runOnExecutor(() -> drain(WITHOUT_LIMIT));
+            runOnExecutor(() -> drain(UNLIMITED));
         } else {
             drain(FLUSHED_BUFFERS);
         }
@@ -92,7 +92,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     /** Ends the stream after the current frame, and leaves the queue for the next stream. Does not wait. */
     void finish() {
         finishing = true;
-        runOnExecutor(() -> drain(WITHOUT_LIMIT));
+        runOnExecutor(() -> drain(UNLIMITED));
     }
 
     /** Stops sending at once. */
@@ -115,7 +115,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     @Override
     public void request(long count) {
         demand.addAndGet(count);
-        drain(WITHOUT_LIMIT);
+        drain(UNLIMITED);
     }
 
     @Override
@@ -125,7 +125,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     }
 
     private boolean hasPendingBytes() {
-        return waitingBytes() > 0;
+        return pendingBytes() > 0;
     }
 
     private void runOnExecutor(Runnable work) {
@@ -137,8 +137,8 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     }
 
     private void drain(int maxBuffers) {
-        if (calls.getAndIncrement() == 0) {
-            work(maxBuffers, 1);
+        if (drainRequests.getAndIncrement() == 0) {
+            drainLoop(maxBuffers, 1);
         }
     }
 
@@ -146,13 +146,13 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
      * The drain loop. Runs only on the thread that raised {@code drainRequests} from 0, or on the executor thread that
      * continues for it.
      */
-    private void work(int maxBuffers, int callsSeen) {
+    private void drainLoop(int maxBuffers, int requestsSeen) {
         int buffersLeft = maxBuffers;
-        int seen = callsSeen;
+        int seen = requestsSeen;
         do {
             while (demand.get() > 0 && !closed.get()) {
                 if (buffersLeft <= 0 && (hasPendingBytes() || encoder.remainingBytes() > 0)) {
-                    runOnExecutor(() -> work(WITHOUT_LIMIT, calls.get()));
+                    runOnExecutor(() -> drainLoop(UNLIMITED, drainRequests.get()));
                     return;
                 }
                 ByteBuffer buffer = nextBuffer();
@@ -166,7 +166,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
             if (finishing && encoder.remainingBytes() == 0 && closed.compareAndSet(false, true)) {
                 complete();
             }
-            seen = calls.addAndGet(-seen);
+            seen = drainRequests.addAndGet(-seen);
         } while (seen != 0);
     }
 
@@ -178,8 +178,8 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     }
 
     private void publish(ByteBuffer buffer) {
-        counters.sent(framesBegun, buffer.remaining());
-        framesBegun = 0;
+        counters.sent(framesInBuffer, buffer.remaining());
+        framesInBuffer = 0;
         // There is demand, so there is a subscriber.
         Flow.Subscriber<? super ByteBuffer> client = Objects.requireNonNull(subscriber.get(), "subscriber");
         try {
@@ -193,7 +193,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private @Nullable ByteBuffer nextBuffer() {
         synchronized (queue) {
             boolean takesNewFrames = !finishing;
-            long bytes = encoder.remainingBytes() + (takesNewFrames ? waitingBytes() : 0);
+            long bytes = encoder.remainingBytes() + (takesNewFrames ? pendingBytes() : 0);
             if (bytes == 0) {
                 return null;
             }
@@ -207,7 +207,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         }
     }
 
-    private long waitingBytes() {
+    private long pendingBytes() {
         ByteBuffer pending = keepAlive.get();
         return queue.bytes() + (pending == null ? 0 : pending.remaining() + WireFrame.OVERHEAD_BYTES);
     }
@@ -224,7 +224,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         if (frame == null) {
             return false;
         }
-        framesBegun++;
+        framesInBuffer++;
         return encoder.write(FrameType.of(frame.lane()), frame.group(), frame.parts(), frame.sizeBytes(), out);
     }
 }

@@ -37,7 +37,7 @@ final class FrameQueue {
      * byte counter, each node holds its end offset among all bytes ever offered, like a TCP sequence number. The lane's
      * size is the difference of two offsets, which stays correct when they wrap around.
      */
-    private static final class InOrder implements LaneQueue {
+    private static final class FifoLane implements LaneQueue {
 
         private static final class Node {
             private final @Nullable Frame frame; // null in the sentinel at the bottom of the stack
@@ -63,7 +63,7 @@ final class FrameQueue {
         private final AtomicInteger polledEnd = new AtomicInteger(); // written only by the consumer
         private Batch batch = new Batch();
 
-        InOrder(int maxBytes) {
+        FifoLane(int maxBytes) {
             this.maxBytes = maxBytes;
         }
 
@@ -75,8 +75,8 @@ final class FrameQueue {
             do {
                 top = top();
                 // Read after the top. If the top has changed since, this underestimates, but then the CAS fails.
-                int waiting = top.end - polledEnd.get();
-                if (waiting > maxBytes - bytes) {
+                int queued = top.end - polledEnd.get();
+                if (queued > maxBytes - bytes) {
                     return false;
                 }
                 node.end = top.end + bytes;
@@ -127,7 +127,7 @@ final class FrameQueue {
         }
     }
 
-    private static final class NewestOfEachGroup implements LaneQueue {
+    private static final class HeartbeatLane implements LaneQueue {
         private final Map<Integer, Frame> newest = new ConcurrentHashMap<>();
         private final AtomicInteger bytes = new AtomicInteger();
 
@@ -168,7 +168,7 @@ final class FrameQueue {
     /** Creates a queue that has only the given lanes. */
     FrameQueue(Map<Lane, Integer> maxBytesByLane) {
         maxBytesByLane.forEach((lane, maxBytes) ->
-                lanes.put(lane, lane == Lane.HEARTBEAT ? new NewestOfEachGroup() : new InOrder(maxBytes)));
+                lanes.put(lane, lane == Lane.HEARTBEAT ? new HeartbeatLane() : new FifoLane(maxBytes)));
         byUrgency = lanes.values().toArray(LaneQueue[]::new);
     }
 
@@ -183,11 +183,11 @@ final class FrameQueue {
     }
 
     private LaneQueue queueOf(Lane lane) {
-        LaneQueue waiting = lanes.get(lane);
-        if (waiting == null) {
+        LaneQueue queued = lanes.get(lane);
+        if (queued == null) {
             throw new IllegalArgumentException("this stream has no lane " + lane);
         }
-        return waiting;
+        return queued;
     }
 
     /** Removes the oldest frame of the most urgent non-empty lane, if any. The caller holds this queue's monitor. */

@@ -20,7 +20,7 @@ public final class LinkTimer extends ScheduledThreadPoolExecutor {
     public LinkTimer(String name) {
         super(1, new DiscardPolicy());
         NamedThreads threads = new NamedThreads(name);
-        setThreadFactory(work -> threads.newThread(watched(work)));
+        setThreadFactory(work -> threads.newThread(recordingErrors(work)));
         setRemoveOnCancelPolicy(true);
     }
 
@@ -31,15 +31,15 @@ public final class LinkTimer extends ScheduledThreadPoolExecutor {
     /** {@link #execute} calls this too. */
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        return super.schedule(watched(task), delay, unit);
+        return super.schedule(recordingErrors(task), delay, unit);
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
-        return super.scheduleWithFixedDelay(watched(task), first, delay, unit);
+        return super.scheduleWithFixedDelay(recordingErrors(task), first, delay, unit);
     }
 
-    private Runnable watched(Runnable task) {
+    private Runnable recordingErrors(Runnable task) {
         return () -> {
             try {
                 task.run();

@@ -35,7 +35,7 @@ public final class OutboundLink {
         DIALLING,
         OPEN,
         /** Backing off after a failure. Frames are dropped, because they would be stale by the next dial. */
-        WAITING,
+        BACKING_OFF,
         ENDED
     }
 
@@ -44,7 +44,7 @@ public final class OutboundLink {
         private final FramePublisher publisher =
                 new FramePublisher(queue, services.newSendBuffers(), counters, services.executor(), this);
         private @Nullable CompletableFuture<HttpResponse<Void>> request;
-        private Optional<Long> successor = Optional.empty(); // the session of the stream that replaces this one
+        private Optional<Long> nextSession = Optional.empty(); // the session of the stream that replaces this one
         private boolean probing;
         private @Nullable Address verified; // another address that leads to the same peer
         private long nextVerifyNanos = System.nanoTime();
@@ -77,7 +77,7 @@ public final class OutboundLink {
     private final StreamKind kind;
     private final LinkServices services;
     private final ScheduledExecutorService timer;
-    private final PeerLossDetector losses;
+    private final PeerLossDetector lossDetector;
     private final LinkCounters counters;
     private final FrameQueue queue;
     private final Backoff backoff;
@@ -90,11 +90,11 @@ public final class OutboundLink {
     private volatile long lastActivityNanos;
     private volatile boolean confirmed;
     private volatile Optional<String> problem = Optional.empty();
-    private volatile Optional<String> moveProblem = Optional.empty(); // why the next dial would fail
+    private volatile Optional<String> newAddressProblem = Optional.empty(); // why the next dial would fail
 
     private @Nullable Attempt attempt;
-    private @Nullable Address reached; // the address of the last stream that opened
-    private boolean outdated; // the stream uses a certificate that has since been replaced
+    private @Nullable Address lastReachedAddress; // the address of the last stream that opened
+    private boolean usesOldCertificate; // the stream uses a certificate that has since been replaced
     private @Nullable ScheduledFuture<?> redial;
 
     OutboundLink(NodeId peer, Address address, StreamKind kind, LinkServices services, LinkCounters counters) {
@@ -103,7 +103,7 @@ public final class OutboundLink {
         this.kind = kind;
         this.services = services;
         this.timer = services.timer();
-        this.losses = new PeerLossDetector(peer, services);
+        this.lossDetector = new PeerLossDetector(peer, services);
         this.counters = counters;
         this.queue = services.newQueue(kind);
         this.backoff = services.newBackoff();
@@ -119,7 +119,7 @@ public final class OutboundLink {
 
     void send(Frame frame) {
         Phase now = phase;
-        if (now == Phase.WAITING || now == Phase.ENDED) {
+        if (now == Phase.BACKING_OFF || now == Phase.ENDED) {
             counters.droppedNoLink();
         } else if (!queue.offer(frame)) {
             counters.droppedQueueFull();
@@ -139,13 +139,13 @@ public final class OutboundLink {
         return switch (phase) {
             case IDLE, DIALLING -> LinkStatus.State.CONNECTING;
             case OPEN -> LinkStatus.State.CONNECTED;
-            case WAITING, ENDED -> LinkStatus.State.DISCONNECTED;
+            case BACKING_OFF, ENDED -> LinkStatus.State.DISCONNECTED;
         };
     }
 
     /** Why the stream is not open or, if it is, why the next dial would fail. */
     Optional<String> problem() {
-        return phase == Phase.OPEN ? moveProblem : problem;
+        return phase == Phase.OPEN ? newAddressProblem : problem;
     }
 
     long queuedBytes(Lane lane) {
@@ -181,7 +181,7 @@ public final class OutboundLink {
     /** Resets the backoff, because the peer has probably become reachable. */
     void redialSoon() {
         timer.execute(() -> {
-            if (phase == Phase.WAITING && redial != null && redial.cancel(false)) {
+            if (phase == Phase.BACKING_OFF && redial != null && redial.cancel(false)) {
                 backoff.reset();
                 redialLater();
             }
@@ -200,7 +200,7 @@ public final class OutboundLink {
 
     /** Checks whether the peer's process is dead, after it closed an inbound stream. */
     void inboundClosed() {
-        timer.execute(() -> losses.inboundClosed(lastKnownAddress()));
+        timer.execute(() -> lossDetector.inboundClosed(lastKnownAddress()));
     }
 
     /** Sends a keep-alive and checks the dial and silence timeouts. Called once per keep-alive interval. */
@@ -221,7 +221,7 @@ public final class OutboundLink {
         long silentNanos = System.nanoTime() - lastActivityNanos;
         long limitNanos = services.silenceTimeout().toNanos();
         if (silentNanos > limitNanos) {
-            failed(current, losses.timedOut());
+            failed(current, lossDetector.timedOut());
         } else if (silentNanos > limitNanos / 2) {
             probe(current);
         } else if (confirmed) {
@@ -234,14 +234,14 @@ public final class OutboundLink {
      * end. If the peer rejects the certificate, the old stream stays, and {@link #retryRenewal} tries again.
      */
     public void renew() {
-        outdated = true;
+        usesOldCertificate = true;
         retryRenewal();
     }
 
     /** Retries a pending renewal: the peer may have come to trust the new certificate. */
     public void retryRenewal() {
         Attempt old = attempt;
-        if (!outdated || old == null || phase != Phase.OPEN || old.successor.isPresent()) {
+        if (!usesOldCertificate || old == null || phase != Phase.OPEN || old.nextSession.isPresent()) {
             return; // a later dial presents the new certificate anyway
         }
         onTimer(services.dialer().hello(old.target, peer, kind), (response, failure) -> {
@@ -252,7 +252,7 @@ public final class OutboundLink {
                 if (failure != null) {
                     throw new HelloRefusedException(services.dialer().describe(failure));
                 }
-                old.successor = Optional.of(services.dialer().grantedSession(response, peer));
+                old.nextSession = Optional.of(services.dialer().grantedSession(response, peer));
                 old.publisher.finish();
             } catch (HelloRefusedException e) {
                 warn("keeping the old connection to", "cannot connect with the new certificate: " + e.getMessage());
@@ -320,7 +320,7 @@ public final class OutboundLink {
         CompletableFuture<HttpResponse<Void>> stream =
                 services.dialer().stream(current.target, peer, session, current.publisher);
         current.request = stream;
-        outdated = false;
+        usesOldCertificate = false;
         onTimer(
                 stream,
                 (response, failure) ->
@@ -328,11 +328,11 @@ public final class OutboundLink {
     }
 
     private void ended(Attempt current, String reason) {
-        if (attempt != current || current.successor.isEmpty()) {
+        if (attempt != current || current.nextSession.isEmpty()) {
             failed(current, reason);
             return;
         }
-        session = current.successor.get();
+        session = current.nextSession.get();
         phase = Phase.DIALLING; // keeps the queued frames for the new stream
         open = null;
         attempt = new Attempt(current.target);
@@ -352,13 +352,13 @@ public final class OutboundLink {
         }
         lastActivityNanos = System.nanoTime();
         confirmed = false;
-        reached = current.target;
-        moveProblem = Optional.empty();
+        lastReachedAddress = current.target;
+        newAddressProblem = Optional.empty();
         phase = Phase.OPEN;
         open = current.publisher;
         if (kind == StreamKind.MAIN) {
             counters.connected();
-            losses.opened();
+            lossDetector.opened();
         }
         current.publisher.keepAlive(services.keepAliveFor(peer));
     }
@@ -388,7 +388,7 @@ public final class OutboundLink {
     private void verifyAddress(Attempt current) {
         Address next = address;
         if (kind != StreamKind.MAIN || next.equals(current.target) || next.equals(current.verified)) {
-            moveProblem = Optional.empty();
+            newAddressProblem = Optional.empty();
             return;
         }
         if (System.nanoTime() - current.nextVerifyNanos < 0) {
@@ -399,11 +399,12 @@ public final class OutboundLink {
             if (failure == null && Dialer.isActive(response)) {
                 current.verified = next;
             } else if (attempt == current && next.equals(address)) {
-                moveProblem = Optional.of("it is still connected at its former address " + current.target + ", but "
-                        + (failure == null
-                                ? "another server answers at the new one"
-                                : "not reachable at the new one: "
-                                        + services.dialer().describe(failure)));
+                newAddressProblem =
+                        Optional.of("it is still connected at its former address " + current.target + ", but "
+                                + (failure == null
+                                        ? "another server answers at the new one"
+                                        : "not reachable at the new one: "
+                                                + services.dialer().describe(failure)));
             }
         });
     }
@@ -423,11 +424,11 @@ public final class OutboundLink {
             services.addresses().failed(peer, current.target.toString());
         }
         drop(current);
-        phase = Phase.WAITING;
+        phase = Phase.BACKING_OFF;
         problem = Optional.of(reason);
         warn("cannot send to", reason);
         redialLater();
-        losses.lost(lastKnownAddress());
+        lossDetector.lost(lastKnownAddress());
     }
 
     /**
@@ -435,7 +436,7 @@ public final class OutboundLink {
      * that its process is dead.
      */
     private Address lastKnownAddress() {
-        return Objects.requireNonNullElse(reached, address);
+        return Objects.requireNonNullElse(lastReachedAddress, address);
     }
 
     private void warn(String what, String reason) {
@@ -456,7 +457,7 @@ public final class OutboundLink {
     }
 
     private void onBackoffElapsed() {
-        if (phase == Phase.WAITING) {
+        if (phase == Phase.BACKING_OFF) {
             if (kind == StreamKind.MAIN) {
                 dial();
             } else {

@@ -39,8 +39,8 @@ public final class PeerLinks implements StreamListener {
     private final AddressBook addresses;
     private final LongAdder framesWithoutAddress = new LongAdder();
     private final Map<NodeId, PeerLink> links = new ConcurrentHashMap<>();
-    private final Set<PeerLink> leaving = ConcurrentHashMap.newKeySet();
-    private volatile PeerLink[] flushed = {};
+    private final Set<PeerLink> closing = ConcurrentHashMap.newKeySet();
+    private volatile PeerLink[] linksToFlush = {};
 
     public PeerLinks(LinkServices services) {
         this.services = services;
@@ -57,7 +57,7 @@ public final class PeerLinks implements StreamListener {
                 links.keySet().stream().filter(addresses::isMember).toList();
         addresses.members(usable);
         removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : hasNoAddress(peer));
-        usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> admit(peer.id(), address)));
+        usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> linkMember(peer.id(), address)));
     }
 
     /** The member's address in canonical form. If it is unusable, returns the member's previous address. */
@@ -72,7 +72,7 @@ public final class PeerLinks implements StreamListener {
         }
     }
 
-    private void admit(NodeId peer, Address address) {
+    private void linkMember(NodeId peer, Address address) {
         if (services.dialer().encrypts() && !links.containsKey(peer)) {
             services.executor().execute(() -> ReverseDnsCheck.warnIfSlow(self, address));
         }
@@ -84,7 +84,7 @@ public final class PeerLinks implements StreamListener {
         if (link == null) {
             link = new PeerLink(peer, address, services);
             links.put(peer, link);
-            flushed = links.values().toArray(PeerLink[]::new);
+            linksToFlush = links.values().toArray(PeerLink[]::new);
             link.forEachStream(OutboundLink::start);
         }
         return link;
@@ -128,15 +128,15 @@ public final class PeerLinks implements StreamListener {
     private synchronized void removeIf(Predicate<NodeId> condition) {
         links.forEach((peer, link) -> {
             if (condition.test(peer)) {
-                leaving.add(link);
+                closing.add(link);
                 links.remove(peer);
                 services.timer().execute(() -> {
                     link.forEachStream(OutboundLink::end);
-                    leaving.remove(link);
+                    closing.remove(link);
                 });
             }
         });
-        flushed = links.values().toArray(PeerLink[]::new);
+        linksToFlush = links.values().toArray(PeerLink[]::new);
     }
 
     public void send(NodeId to, Frame frame) {
@@ -155,7 +155,7 @@ public final class PeerLinks implements StreamListener {
     }
 
     public void flush() {
-        for (PeerLink link : flushed) {
+        for (PeerLink link : linksToFlush) {
             link.flush();
         }
     }
@@ -188,7 +188,7 @@ public final class PeerLinks implements StreamListener {
     /** Ends all links; the timer must have stopped. */
     public void close() {
         forEachStream(OutboundLink::end);
-        leaving.forEach(link -> link.forEachStream(OutboundLink::end));
+        closing.forEach(link -> link.forEachStream(OutboundLink::end));
     }
 
     @Override

@@ -50,17 +50,17 @@ final class PeerLossDetector {
     void lost(Address address) {
         lost = true;
         services.receiver().onUnreachable(peer);
-        probeIfSuspect(address);
+        checkIfDead(address);
     }
 
     /** Records that the peer closed an inbound stream. That proves it was alive, even if this node never reached it. */
     void inboundClosed(Address address) {
         wasAlive = true;
-        probeIfSuspect(address);
+        checkIfDead(address);
     }
 
-    private void probeIfSuspect(Address address) {
-        if (isSuspect()) {
+    private void checkIfDead(Address address) {
+        if (mayBeDead()) {
             services.executor().execute(() -> {
                 if (isRefusedAt(address)) {
                     services.timer().execute(this::refused);
@@ -70,13 +70,13 @@ final class PeerLossDetector {
     }
 
     private void refused() {
-        if (isSuspect()) {
+        if (mayBeDead()) {
             wasAlive = false;
             services.receiver().onGone(peer);
         }
     }
 
-    private boolean isSuspect() {
+    private boolean mayBeDead() {
         return wasAlive && lost && !services.hasInboundStream().test(peer);
     }
 

@@ -23,7 +23,7 @@ final class SendBuffers {
 
     private final boolean encrypted;
     private final @Nullable ByteBuffer[] buffers = new ByteBuffer[2];
-    private int turn;
+    private int current;
 
     /** Allocates lazily, because some streams never send. */
     SendBuffers(boolean encrypted) {
@@ -32,15 +32,15 @@ final class SendBuffers {
 
     /** Returns an empty buffer of at least this size, capped at {@link #MAX_BYTES}. */
     ByteBuffer next(long bytes) {
-        return encrypted ? ByteBuffer.allocate((int) Math.min(bytes, MAX_BYTES)) : nextInTurn();
+        return encrypted ? ByteBuffer.allocate((int) Math.min(bytes, MAX_BYTES)) : nextReusedBuffer();
     }
 
-    private ByteBuffer nextInTurn() {
-        turn = 1 - turn;
-        ByteBuffer buffer = buffers[turn];
+    private ByteBuffer nextReusedBuffer() {
+        current = 1 - current;
+        ByteBuffer buffer = buffers[current];
         if (buffer == null || buffer.hasRemaining()) { // never reuse a buffer that the client has not consumed
             buffer = ByteBuffer.allocateDirect(MAX_BYTES);
-            buffers[turn] = buffer;
+            buffers[current] = buffer;
         }
         return buffer.clear();
     }

@@ -57,9 +57,9 @@ final class SecretFile {
         List<String> lines =
                 CredentialFile.text(bytes).lines().map(String::strip).toList();
         List<String> secrets = parse(file, lines);
-        List<String> written = lines.stream().filter(line -> !line.isEmpty()).toList();
-        if (written.size() == 1 && secrets.isEmpty()) {
-            secrets.add(checked(file + ": ", written.get(0)));
+        List<String> nonEmpty = lines.stream().filter(line -> !line.isEmpty()).toList();
+        if (nonEmpty.size() == 1 && secrets.isEmpty()) {
+            secrets.add(checked(file + ": ", nonEmpty.get(0)));
             LOG.warn(
                     "The only line of {} looks like a comment but is used as the shared secret; if it is one, anyone can"
                             + " guess it. Replace it with the output of 'openssl rand -hex 32'",

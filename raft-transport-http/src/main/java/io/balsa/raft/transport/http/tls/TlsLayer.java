@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
 public final class TlsLayer {
 
     private static final String[] PROTOCOLS = {"TLSv1.3"};
-    private static final int MAX_DIALLED = 4096;
+    private static final int MAX_EXPECTED_PEERS = 4096;
 
     private final Optional<CredentialSource> source;
     private final Optional<SSLContext> applicationContext;
     private final CertificateRule rule;
     private final SSLContext serverContext;
     private volatile @Nullable Credentials credentials; // null if the application supplied its own context
-    private final Map<String, NodeId> dialled = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<String, NodeId> expectedPeers = Collections.synchronizedMap(new LinkedHashMap<>());
     private volatile @Nullable NodeIdentity self; // null before the transport is started
     private volatile BiConsumer<String, String> refusals = (client, reason) -> {};
     private byte[] loadedDigest = {};
@@ -67,11 +67,11 @@ public final class TlsLayer {
     /** Records which node must respond at an address that is about to be dialled. */
     public void expect(Address address, NodeId peer) {
         String key = keyOf(address.host(), address.port());
-        synchronized (dialled) {
-            dialled.remove(key);
-            dialled.put(key, peer);
-            if (dialled.size() > MAX_DIALLED) { // peers choose the addresses that they advertise
-                dialled.remove(dialled.keySet().iterator().next());
+        synchronized (expectedPeers) {
+            expectedPeers.remove(key);
+            expectedPeers.put(key, peer);
+            if (expectedPeers.size() > MAX_EXPECTED_PEERS) { // peers choose the addresses that they advertise
+                expectedPeers.remove(expectedPeers.keySet().iterator().next());
             }
         }
     }
@@ -238,7 +238,7 @@ public final class TlsLayer {
     /** Checks every outbound TLS handshake, because a stream may not reuse the connection of its hello. */
     private Optional<String> serverRefusalReason(X509Certificate certificate, SSLEngine engine) {
         NodeIdentity identity = self;
-        NodeId expected = dialled.get(keyOf(engine.getPeerHost(), engine.getPeerPort()));
+        NodeId expected = expectedPeers.get(keyOf(engine.getPeerHost(), engine.getPeerPort()));
         return identity == null || expected == null
                 ? Optional.empty()
                 : refusalReason(certificate, identity.cluster(), expected);

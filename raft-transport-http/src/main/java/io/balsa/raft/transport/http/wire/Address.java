@@ -25,15 +25,15 @@ public record Address(String host, int port) {
      * @throws IllegalArgumentException if that transport cannot dial the address
      */
     public static Address ofPeer(String text, boolean tls) {
-        Endpoint written = Endpoint.parse(text);
-        if (written.isHttps() && !tls) {
+        Endpoint parsed = Endpoint.parse(text);
+        if (parsed.isHttps() && !tls) {
             throw new IllegalArgumentException(text + " uses https, but this server has no TLS");
         }
-        if (written.port() == 0) {
+        if (parsed.port() == 0) {
             throw new IllegalArgumentException("'" + text + "' cannot be used: port 0 is only for listening");
         }
         try {
-            Address address = of(written);
+            Address address = of(parsed);
             var unused = Endpoint.parse(address.toString()).toUri();
             // A TLS server name has no trailing dot (RFC 6066, section 3), and the JDK's client does not remove it.
             return tls ? new Address(address.host.replaceFirst("\\.$", ""), address.port) : address;

@@ -38,7 +38,7 @@ public final class FrameReader {
     @Nullable
     public WireFrame next() throws IOException {
         if (runBytes > 0) {
-            return take();
+            return nextInRun();
         }
         return fill(WireFrame.HEADER_BYTES) ? beginRun() : null;
     }
@@ -47,7 +47,7 @@ public final class FrameReader {
     @Nullable
     public WireFrame nextBuffered() throws IOException {
         if (runBytes > 0) {
-            return take();
+            return nextInRun();
         }
         int available = buffer.remaining() - WireFrame.HEADER_BYTES - WireFrame.TRAILER_BYTES;
         return available >= 0 && buffer.getInt(buffer.position()) <= available ? beginRun() : null;
@@ -73,7 +73,7 @@ public final class FrameReader {
         check(buffer.getInt(buffer.position() + bytes - WireFrame.TRAILER_BYTES));
         readHeader();
         runBytes = length;
-        return take();
+        return nextInRun();
     }
 
     private void readHeader() throws FrameException {
@@ -98,7 +98,7 @@ public final class FrameReader {
     }
 
     /** The next frame of a run that is in the buffer. */
-    private WireFrame take() throws FrameException {
+    private WireFrame nextInRun() throws FrameException {
         int length = runBytes < WireFrame.LENGTH_BYTES ? -1 : buffer.getInt();
         runBytes -= WireFrame.LENGTH_BYTES + length;
         if (length < 0 || runBytes < 0 || length > maxFrameBytes) {

@@ -42,7 +42,7 @@ public enum FrameType {
     }
 
     /** Whether a stream of this kind may carry it. */
-    public boolean fits(StreamKind kind) {
+    public boolean isAllowedOn(StreamKind kind) {
         return this == KEEP_ALIVE || (this == BULK) == (kind == StreamKind.BULK);
     }
 }

@@ -20,10 +20,10 @@ public record KeepAlive(long sentNanos, List<Ack> acks) {
      */
     public record Ack(long session, long echoNanos, long heldNanos) {}
 
-    private static final int BYTES_EACH = 3 * Long.BYTES;
+    private static final int ACK_BYTES = 3 * Long.BYTES;
 
     public ByteBuffer encode() {
-        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + BYTES_EACH * acks.size());
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + ACK_BYTES * acks.size());
         out.putLong(sentNanos);
         for (Ack stream : acks) {
             out.putLong(stream.session).putLong(stream.echoNanos).putLong(stream.heldNanos);
@@ -34,11 +34,11 @@ public record KeepAlive(long sentNanos, List<Ack> acks) {
     /** Decodes the output of {@link #encode}, and throws for anything else. */
     public static KeepAlive decode(ByteBuffer payload) throws FrameException {
         ByteBuffer in = payload.duplicate();
-        if (in.remaining() % BYTES_EACH != Long.BYTES) {
+        if (in.remaining() % ACK_BYTES != Long.BYTES) {
             throw new FrameException("malformed keep-alive of " + in.remaining() + " bytes");
         }
         long sentNanos = in.getLong();
-        List<Ack> acks = new ArrayList<>(in.remaining() / BYTES_EACH);
+        List<Ack> acks = new ArrayList<>(in.remaining() / ACK_BYTES);
         while (in.hasRemaining()) {
             acks.add(new Ack(in.getLong(), in.getLong(), in.getLong()));
         }

@@ -9,7 +9,7 @@ public record ProtocolRange(int lowest, int highest) {
 
     public static final ProtocolRange SUPPORTED = new ProtocolRange(1, 1);
 
-    private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
+    private static final Pattern SYNTAX = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
 
     public ProtocolRange {
         if (lowest < 1 || highest < lowest) {
@@ -19,7 +19,7 @@ public record ProtocolRange(int lowest, int highest) {
 
     /** Parses a range; throws {@link IllegalArgumentException} if it is malformed. */
     static ProtocolRange parse(String text) {
-        Matcher range = WRITTEN.matcher(text);
+        Matcher range = SYNTAX.matcher(text);
         if (!range.matches()) {
             throw new IllegalArgumentException("malformed version range");
         }

@@ -105,7 +105,7 @@ class HostilePeerTest {
     void cannotUseASessionTwice() throws IOException {
         try (RawPeer first = new RawPeer(one.transport.port());
                 RawPeer second = new RawPeer(one.transport.port())) {
-            String session = first.sayHello(RawPeer.hello()).session();
+            String session = first.sendHello(RawPeer.hello()).session();
             first.beginStream(session);
             first.sendChunk(GOOD_FRAME);
             await().until(() -> one.hasReceived(42));

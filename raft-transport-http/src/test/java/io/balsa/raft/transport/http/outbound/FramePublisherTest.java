@@ -161,7 +161,7 @@ class FramePublisherTest {
     @Test
     @DisplayName("alternates between two buffers if the client consumes them")
     void reusesBuffers() {
-        assertThat(buffersOfTen(publisher)).isEqualTo(2);
+        assertThat(distinctBuffersForTenFrames(publisher)).isEqualTo(2);
     }
 
     @Test
@@ -170,11 +170,11 @@ class FramePublisherTest {
         FramePublisher encrypted = publisher(true);
         encrypted.subscribe(client);
 
-        assertThat(buffersOfTen(encrypted)).isEqualTo(10);
+        assertThat(distinctBuffersForTenFrames(encrypted)).isEqualTo(10);
     }
 
     /** Sends ten frames, consuming each before the next, and returns the number of distinct buffers. */
-    private int buffersOfTen(FramePublisher sending) {
+    private int distinctBuffersForTenFrames(FramePublisher sending) {
         for (int i = 0; i < 10; i++) {
             queue.offer(Frames.numbered(Lane.ENTRIES, i));
             sending.request(1);

@@ -123,17 +123,17 @@ class LinkTest {
     @Test
     @DisplayName("never blocks the sender if the peer hangs from the start, and reports the peer as unreachable")
     void doesNotBlockIfThePeerHangs() throws IOException {
-        try (SilentPeer silent = SilentPeer.fromTheStart();
-                Server impatient = Server.start(3, settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
-            impatient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+        try (SilentPeer silent = SilentPeer.neverResponding();
+                Server sender = Server.start(3, settings -> settings.connectTimeout(Duration.ofMillis(100)))) {
+            sender.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             Frame large = Frames.sized(Lane.ENTRIES, 1, 1 << 20);
 
             for (int i = 0; i < 100; i++) {
-                impatient.send(TWO, large);
+                sender.send(TWO, large);
             }
 
-            await().until(() -> impatient.recorder.unreachable().size() >= 2);
-            assertThat(impatient.link().dropped().total()).isPositive();
+            await().until(() -> sender.recorder.unreachable().size() >= 2);
+            assertThat(sender.link().dropped().total()).isPositive();
         }
     }
 
@@ -159,7 +159,7 @@ class LinkTest {
     @Test
     @DisplayName("counts the frames that overflow any lane")
     void countsQueueOverflows() throws IOException {
-        try (SilentPeer silent = SilentPeer.fromTheStart();
+        try (SilentPeer silent = SilentPeer.neverResponding();
                 Server small = Server.start(
                         3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
             small.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
@@ -247,8 +247,8 @@ class LinkTest {
     @DisplayName("reports its state, queued bytes and round-trip time")
     void reportsItsStatus() throws IOException {
         try (Server two = Server.start(2);
-                SilentPeer silent = SilentPeer.fromTheStart();
-                Server slow =
+                SilentPeer silent = SilentPeer.neverResponding();
+                Server sender =
                         Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
             Server.connect(one, two);
             awaitDelivery(one, two, 1);
@@ -258,13 +258,13 @@ class LinkTest {
             assertThat(one.link().state()).isEqualTo(LinkStatus.State.CONNECTED);
             await().until(() -> one.link().queuedBytes() == 0);
 
-            slow.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
-            slow.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
+            sender.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            sender.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
 
-            assertThat(slow.link().state()).isEqualTo(LinkStatus.State.CONNECTING);
-            assertThat(slow.link().queuedBytes()).isEqualTo(1000 + WireFrame.OVERHEAD_BYTES);
-            assertThat(slow.link().roundTrip()).isEmpty();
-            await().until(() -> slow.link().state() == LinkStatus.State.DISCONNECTED);
+            assertThat(sender.link().state()).isEqualTo(LinkStatus.State.CONNECTING);
+            assertThat(sender.link().queuedBytes()).isEqualTo(1000 + WireFrame.OVERHEAD_BYTES);
+            assertThat(sender.link().roundTrip()).isEmpty();
+            await().until(() -> sender.link().state() == LinkStatus.State.DISCONNECTED);
         }
     }
 
@@ -273,20 +273,20 @@ class LinkTest {
     void boundsItsMemory() throws IOException {
         int bound = 4 << 20;
         try (SilentPeer silent = SilentPeer.afterHello(2);
-                Server patient = Server.start(
+                Server sender = Server.start(
                         3,
                         settings ->
                                 settings.maxQueueBytes(Lane.ENTRIES, bound).silenceTimeout(Duration.ofMinutes(1)))) {
-            patient.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
+            sender.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             await().until(() -> silent.streams() == 1);
-            patient.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
+            sender.send(TWO, Frames.sized(Lane.ENTRIES, 1, 1000));
             long before = usedAfterCollection();
 
             for (int i = 0; i < 2000; i++) {
-                patient.send(TWO, Frames.sized(Lane.ENTRIES, i, 64 << 10));
+                sender.send(TWO, Frames.sized(Lane.ENTRIES, i, 64 << 10));
             }
 
-            assertThat(patient.link().dropped().queueFull()).isPositive();
+            assertThat(sender.link().dropped().queueFull()).isPositive();
             assertThat(usedAfterCollection() - before).isLessThan(bound + (1 << 20));
         }
     }

@@ -76,7 +76,7 @@ class TlsTest {
 
     @Test
     @DisplayName("may use the application's SSLContext")
-    void takesAContext() throws Exception {
+    void usesTheApplicationsContext() throws Exception {
         Tls tls = Tls.context(authority.context(Optional.of(authority.issue(2))));
         try (Server two = server(2, Optional.of(tls))) {
             Server.connect(one, two);
@@ -180,7 +180,7 @@ class TlsTest {
     void cannotUseTheSessionOfAnother() throws Exception {
         try (RawPeer nine = raw(authority.issue(9));
                 RawPeer eight = raw(authority.issue(8))) {
-            String session = nine.sayHello(RawPeer.hello()).session();
+            String session = nine.sendHello(RawPeer.hello()).session();
 
             eight.beginStream(session);
 
