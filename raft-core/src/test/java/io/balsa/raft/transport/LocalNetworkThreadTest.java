@@ -1,5 +1,6 @@
 package io.balsa.raft.transport;
 
+import static io.balsa.raft.transport.DeliveryGate.awaitUninterruptibly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -183,13 +184,5 @@ class LocalNetworkThreadTest {
         assertThat(one.received).isEmpty();
         assertThat(network.droppedFrames()).isEqualTo(1);
         assertThat(two.unreachable).containsExactly(NodeId.of(1));
-    }
-
-    private static void awaitUninterruptibly(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("the test was interrupted", e);
-        }
     }
 }

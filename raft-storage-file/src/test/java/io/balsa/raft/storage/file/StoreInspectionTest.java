@@ -7,10 +7,9 @@ import static io.balsa.raft.storage.file.fixture.Samples.contents;
 import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
-import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.closedStore;
+import static io.balsa.raft.storage.file.fixture.Stores.crashedStore;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
-import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +22,6 @@ import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.fixture.FaultyDisk;
-import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
 import io.balsa.raft.storage.file.fixture.Samples.Contents;
 import io.balsa.raft.storage.file.log.RecordHeader;
 import io.balsa.raft.storage.file.log.SegmentHeader;
@@ -34,7 +32,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -49,23 +46,6 @@ class StoreInspectionTest {
 
     @TempDir
     Path directory;
-
-    /** Five entries in three batches. */
-    private static FaultyDisk crashedStore(boolean lastSynced) {
-        FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
-        open(storage);
-        storage.writeHardState(voted(1, 1));
-        storage.append(run(1, 1, "a", "b"));
-        storage.sync();
-        storage.append(run(3, 1, "c", "d"));
-        storage.sync();
-        storage.append(run(5, 1, "e"));
-        if (lastSynced) {
-            storage.sync();
-        }
-        return disk.crash(Crash.LOSE_ALL, new Random(0));
-    }
 
     private static StoreReport verify(FaultyDisk disk) {
         FaultyDisk untouched = disk.copy();

@@ -1,11 +1,10 @@
 package io.balsa.raft.storage.file.log;
 
-import static io.balsa.raft.storage.file.fixture.Samples.announced;
-import static io.balsa.raft.storage.file.fixture.Samples.contents;
 import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
+import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
 import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
 import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,8 +12,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.CorruptionException;
@@ -38,12 +35,7 @@ class CompactionTest {
     Path directory;
 
     private static void install(FileStorage storage, LogPosition last) {
-        SnapshotInfo snapshot = announced(last, 100);
-        try (SnapshotSink sink = storage.receiveSnapshot(snapshot)) {
-            sink.write(contents(last, 100));
-            sink.commit();
-        }
-        storage.installSnapshot(snapshot);
+        storage.installSnapshot(receiveSnapshot(storage, last, 100));
         storage.sync();
     }
 

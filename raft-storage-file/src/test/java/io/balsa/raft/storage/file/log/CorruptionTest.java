@@ -7,9 +7,9 @@ import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.closedStore;
 import static io.balsa.raft.storage.file.fixture.Stores.corruptionOf;
+import static io.balsa.raft.storage.file.fixture.Stores.crashedStore;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static io.balsa.raft.storage.file.fixture.Stores.recordBytes;
-import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
 import static io.balsa.raft.storage.file.fixture.Stores.secondSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,21 +35,6 @@ class CorruptionTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final int FIRST_RECORD = SegmentHeader.BYTES;
-
-    /** A store with five entries in three batches, each of one run, that crashed after the last sync. */
-    private static FaultyDisk crashedStore() {
-        FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = refusingStorage(disk);
-        open(storage);
-        storage.writeHardState(voted(1, 1));
-        storage.append(run(1, 1, "a", "b"));
-        storage.sync();
-        storage.append(run(3, 1, "c", "d"));
-        storage.sync();
-        storage.append(run(5, 1, "e"));
-        storage.sync();
-        return disk.crash(Crash.LOSE_ALL, new Random(0));
-    }
 
     @Test
     @DisplayName("reports any missing file after a clean close")
@@ -102,7 +87,7 @@ class CorruptionTest {
     @Test
     @DisplayName("reports the file, offset, index and remedy for corruption in the middle of the log")
     void corruptionInTheMiddle() {
-        FaultyDisk disk = crashedStore();
+        FaultyDisk disk = crashedStore(true);
         long second = FIRST_RECORD + recordBytes(1, "a", "b");
         flip(disk, FIRST_SEGMENT, second + RecordHeader.BYTES + 30);
 
@@ -121,7 +106,7 @@ class CorruptionTest {
     @Test
     @DisplayName("truncates a corrupt last batch after a crash, because it looks like a torn write")
     void corruptionInTheLastBatch() {
-        FaultyDisk disk = crashedStore();
+        FaultyDisk disk = crashedStore(true);
         long third = FIRST_RECORD + recordBytes(1, "a", "b") + recordBytes(3, "c", "d");
         flip(disk, FIRST_SEGMENT, third + RecordHeader.BYTES + 30);
 
@@ -135,7 +120,7 @@ class CorruptionTest {
     @Test
     @DisplayName("truncates the intact records that follow a torn one in the last batch")
     void tornBatch() {
-        FaultyDisk disk = crashedStore();
+        FaultyDisk disk = crashedStore(true);
         FileStorage storage = FileStorage.on(disk);
         open(storage);
         int end = (int) (FIRST_RECORD + recordBytes(1, "a", "b") + recordBytes(3, "c", "d") + recordBytes(5, "e"));
@@ -173,7 +158,7 @@ class CorruptionTest {
     @Test
     @DisplayName("is refused if a record refers to a lost hard state")
     void newestSlotLost() {
-        FaultyDisk disk = crashedStore();
+        FaultyDisk disk = crashedStore(true);
         // Creation wrote version 1 to both slots, and the vote wrote version 2 to one of them.
         byte[] bytes = disk.bytes(FileNames.HARD_STATE);
         int newest = bytes[103] == 2 ? 0 : HardStateFile.SLOT_DISTANCE;

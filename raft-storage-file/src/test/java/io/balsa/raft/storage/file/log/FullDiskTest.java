@@ -1,19 +1,17 @@
 package io.balsa.raft.storage.file.log;
 
-import static io.balsa.raft.storage.file.fixture.Samples.announced;
-import static io.balsa.raft.storage.file.fixture.Samples.contents;
 import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
+import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.file.FileStorage;
@@ -131,11 +129,7 @@ class FullDiskTest {
     @DisplayName("stays usable after reopening with a segment that has no space for another record")
     void reopensWithAFullSegment() {
         fillSegmentExactly();
-        SnapshotInfo snapshot = announced(new LogPosition(99, 1), 100);
-        try (SnapshotSink sink = storage.receiveSnapshot(snapshot)) {
-            sink.write(contents(snapshot.last(), 100));
-            sink.commit();
-        }
+        SnapshotInfo snapshot = receiveSnapshot(storage, new LogPosition(99, 1), 100);
         assertThat(storage.hasRoom()).isTrue();
         disk.limitFreeSpace(0);
         assertThat(fill(2)).as("the last accepted index").isEqualTo(1);
@@ -218,23 +212,14 @@ class FullDiskTest {
         disk.limitFreeSpace(0);
         long last = fill(1);
         LogPosition position = new LogPosition(last, 1);
-        Membership membership = Samples.INITIAL_MEMBERSHIP;
-        assertThatThrownBy(() -> {
-                    try (SnapshotSink sink = storage.beginSnapshot(position, 0, membership)) {
-                        sink.write(contents(position, 200_000));
-                        sink.commit();
-                    }
-                })
+        assertThatThrownBy(() -> takeSnapshot(storage, position, 200_000))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("No space left on device");
         storage.writeHardState(voted(9, 1));
         storage.sync();
 
         disk.removeSpaceLimit();
-        try (SnapshotSink sink = storage.beginSnapshot(position, 0, membership)) {
-            sink.write(contents(position, 200_000));
-            sink.commit();
-        }
+        takeSnapshot(storage, position, 200_000);
         storage.compact(last);
 
         assertThat(storage.openSnapshot(position)).isPresent();

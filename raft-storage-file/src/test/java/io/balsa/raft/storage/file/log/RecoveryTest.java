@@ -7,13 +7,13 @@ import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
+import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
 import static io.balsa.raft.storage.file.fixture.Stores.recordBytes;
 import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
 import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.Recovery;
 import io.balsa.raft.storage.file.Recovery.Snapshots;
@@ -177,10 +177,7 @@ class RecoveryTest {
         FileStorage storage = refusingStorage(disk);
         open(storage);
         LogPosition last = new LogPosition(9, 2);
-        try (SnapshotSink sink = storage.receiveSnapshot(Samples.announced(last, 10))) {
-            sink.write(Samples.contents(last, 10));
-            sink.commit();
-        }
+        receiveSnapshot(storage, last, 10);
         storage.receiveSnapshot(Samples.announced(new LogPosition(8, 2), 10)).close();
         storage.close();
 

@@ -1,9 +1,7 @@
 package io.balsa.raft.storage.file.log;
 
 import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
-import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.fixture.Samples.announced;
-import static io.balsa.raft.storage.file.fixture.Samples.contents;
 import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
@@ -11,8 +9,10 @@ import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
+import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
 import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
 import static io.balsa.raft.storage.file.fixture.Stores.secondSegment;
+import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +20,6 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.FileStorage;
@@ -232,10 +231,7 @@ class RepairedStoreTest {
         storage.append(run(5, 1, "e"));
         storage.sync();
         LogPosition covered = new LogPosition(4, 1);
-        try (SnapshotSink sink = storage.beginSnapshot(covered, 0, INITIAL_MEMBERSHIP)) {
-            sink.write(contents(covered, 30));
-            assertThat(sink.commit()).isEqualTo(announced(covered, 30));
-        }
+        assertThat(takeSnapshot(storage, covered, 30)).isEqualTo(announced(covered, 30));
         storage.compact(4);
         storage.sync();
         storage.close();
@@ -255,11 +251,7 @@ class RepairedStoreTest {
         assertThat(found.last()).isEqualTo(LogPosition.ZERO);
         assertThat(found.promised()).isEqualTo(new LogPosition(5, 1));
         LogPosition covered = new LogPosition(7, 2);
-        try (SnapshotSink sink = storage.receiveSnapshot(announced(covered, 40))) {
-            sink.write(contents(covered, 40));
-            sink.commit();
-        }
-        storage.installSnapshot(announced(covered, 40));
+        storage.installSnapshot(receiveSnapshot(storage, covered, 40));
         storage.sync();
         storage.close();
         StoredState repaired = open(repairingStorage(disk));

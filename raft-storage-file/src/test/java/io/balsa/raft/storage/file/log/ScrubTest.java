@@ -1,7 +1,5 @@
 package io.balsa.raft.storage.file.log;
 
-import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
-import static io.balsa.raft.storage.file.fixture.Samples.contents;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
@@ -11,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.Scrub;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.fixture.FaultyDisk;
@@ -135,10 +132,7 @@ class ScrubTest {
         assertThat(damage.finding()).contains(FileNames.snapshot(COVERED)).contains("block 1");
         assertThat(damage.lastIndex()).isZero();
         LogPosition newer = new LogPosition(5, 1);
-        try (SnapshotSink sink = storage.beginSnapshot(newer, 0, INITIAL_MEMBERSHIP)) {
-            sink.write(contents(newer, 10));
-            sink.commit();
-        }
+        takeSnapshot(storage, newer, 10);
         assertThat(scrubUntilFinding()).isEmpty();
     }
 

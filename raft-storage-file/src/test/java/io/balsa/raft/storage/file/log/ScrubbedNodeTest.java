@@ -37,7 +37,7 @@ class ScrubbedNodeTest {
     @TempDir
     private Path directory;
 
-    private RaftNode node(LocalNetwork network, Counter counter, boolean repairs) {
+    private RaftNode node(LocalNetwork network, Counter counter) {
         return RaftNode.builder()
                 .cluster("orders")
                 .id(1)
@@ -45,7 +45,7 @@ class ScrubbedNodeTest {
                 .stateMachine(counter)
                 .storage(FileStorage.builder(new NioDisk(directory))
                         .segmentBytes(4096)
-                        .repairFromPeers(repairs)
+                        .repairFromPeers(false)
                         .build())
                 .transport(network.transport())
                 .config(RaftConfig.builder()
@@ -92,7 +92,7 @@ class ScrubbedNodeTest {
     void segment() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, counter, false)) {
+                RaftNode node = node(network, counter)) {
             node.start();
             node.awaitLeader().join();
             for (int i = 0; i < 100; i++) {
@@ -112,7 +112,7 @@ class ScrubbedNodeTest {
         }
         Counter restored = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, restored, false)) {
+                RaftNode node = node(network, restored)) {
             node.start();
             node.awaitLeader().join();
             node.barrier().join();
@@ -125,7 +125,7 @@ class ScrubbedNodeTest {
     void snapshot() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, counter, false)) {
+                RaftNode node = node(network, counter)) {
             node.start();
             node.awaitLeader().join();
             await().atMost(TIMEOUT)
@@ -142,7 +142,7 @@ class ScrubbedNodeTest {
         }
         Counter restored = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, restored, false)) {
+                RaftNode node = node(network, restored)) {
             node.start();
             node.awaitLeader().join();
             node.barrier().join();
