@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds {@link SimulatedDisk} to the behaviour of {@link NioDisk}: by one contract, and by random calls on both. */
+/**
+ * Checks that {@link SimulatedDisk} behaves like {@link NioDisk}, with a shared contract and with the same random calls
+ * on both.
+ */
 @DisplayName("The simulated and the real disk")
 class DiskConformanceTest {
 

@@ -60,7 +60,7 @@ class DiskFailureTest {
             assertThat(scenario.permits(StorageScenario.recover(disk))).isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(operation));
             assertThat(scenario.permits(StorageScenario.recover(disk)))
-                    .as("what was found is durable")
+                    .as("the recovered state is durable")
                     .isTrue();
         }
         System.out.println("operations that failed: " + failures);
@@ -135,7 +135,7 @@ class DiskFailureTest {
             disk.crash(Crash.KEEP_RANDOM, new Draws(capacity));
             disk.capacity(Long.MAX_VALUE);
             assertThat(scenario.permits(StorageScenario.recover(disk)))
-                    .as("room again")
+                    .as("with free space again")
                     .isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(capacity));
             StorageScenario.Recovered found = StorageScenario.recover(disk);

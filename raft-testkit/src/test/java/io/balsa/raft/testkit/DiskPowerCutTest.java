@@ -73,7 +73,7 @@ class DiskPowerCutTest {
         disk.crash(Crash.LOSE_ALL, draws);
         Recovered again = StorageScenario.recover(disk);
         recoveries++;
-        assertThat(again).as("%s, found once more", label).isEqualTo(found);
+        assertThat(again).as("%s, recovered again", label).isEqualTo(found);
         return cut;
     }
 

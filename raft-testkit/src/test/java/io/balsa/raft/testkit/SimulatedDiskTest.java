@@ -71,7 +71,7 @@ class SimulatedDiskTest {
         };
     }
 
-    @ParameterizedTest(name = "{0} carried out: {1}")
+    @ParameterizedTest(name = "fraction completed {0}: {1}")
     @CsvSource({"0, 0123456789", "0.5, abcde56789", "0.99, abcdefghi9", "1, abcdefghij"})
     @DisplayName("can lose power during a write, which may then be partial")
     void powerCutInAWrite(double fraction, String expected) throws IOException {
@@ -84,7 +84,7 @@ class SimulatedDiskTest {
         assertThat(read("file")).isEqualTo(expected);
     }
 
-    @ParameterizedTest(name = "{0} carried out: {1}")
+    @ParameterizedTest(name = "fraction completed {0}: {1}")
     @CsvSource({"0, false", "0.4, false", "0.5, true", "1, true"})
     @DisplayName("can lose power during any other operation, which then happens completely or not at all")
     void powerCutInAnotherOperation(double fraction, boolean done) throws IOException {
@@ -169,13 +169,13 @@ class SimulatedDiskTest {
         };
         assertThatThrownBy(file::force).hasMessage("Input/output error");
         faults.delegate = Faults.NONE;
-        assertThat(read("file")).as("the system remembers").isEqualTo("abc3456789");
+        assertThat(read("file")).as("the page cache keeps the write").isEqualTo("abc3456789");
         write(file, "B", 1);
         file.force();
 
         disk.crash(Crash.KEEP_ALL, draws);
 
-        assertThat(read("file")).as("the disk does not").isEqualTo("0B23456789");
+        assertThat(read("file")).as("the disk has lost it").isEqualTo("0B23456789");
     }
 
     @Test

@@ -111,14 +111,15 @@ class SimulationFindingsTest {
     void throwsOnSome() {
         SimulationFailure failure = onlyFailure(of((instance, command) -> {
             if (instance % 2 == 0 && command == 3) {
-                throw new IllegalStateException("not here");
+                throw new IllegalStateException("replica-specific");
             }
             return "";
         }));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(3));
-        assertThat(failure.message()).contains("threw java.lang.IllegalStateException: not here", "returned nothing");
+        assertThat(failure.message())
+                .contains("threw java.lang.IllegalStateException: replica-specific", "returned nothing");
     }
 
     @Test
@@ -151,7 +152,6 @@ class SimulationFindingsTest {
         assertThat(failure.message()).startsWith("the state machine returned null at index ");
     }
 
-    /** Returns null. */
     private static final class NullResult implements StateMachine {
 
         @Override
@@ -268,22 +268,22 @@ class SimulationFindingsTest {
 
         assertFault(
                 simulation.commands(random -> {
-                    throw new IllegalStateException("no idea");
+                    throw new IllegalStateException("broken");
                 }),
-                ".commands(...) threw java.lang.IllegalStateException: no idea");
+                ".commands(...) threw java.lang.IllegalStateException: broken");
         assertFault(
                 simulation.commands(random -> new byte[2000]),
                 ".commands(...) returned a command of 2000 bytes, but at most 1024 are possible in a simulation");
         assertFault(
                 simulation.queries(random -> {
-                    throw new IllegalStateException("no idea");
+                    throw new IllegalStateException("broken");
                 }),
-                ".queries(...) threw java.lang.IllegalStateException: no idea");
+                ".queries(...) threw java.lang.IllegalStateException: broken");
         assertFault(
                 simulation.queries(random -> machine -> {
-                    throw new IllegalStateException("no idea");
+                    throw new IllegalStateException("broken");
                 }),
-                "a query threw java.lang.IllegalStateException: no idea");
+                "a query threw java.lang.IllegalStateException: broken");
         assertFault(
                 simulation.queries(random -> machine -> {
                     throw new NoClassDefFoundError("Missing");
@@ -291,9 +291,9 @@ class SimulationFindingsTest {
                 "a query threw java.lang.NoClassDefFoundError: Missing");
         assertFault(
                 simulation.state(machine -> {
-                    throw new IllegalStateException("no idea");
+                    throw new IllegalStateException("broken");
                 }),
-                ".state(...) threw java.lang.IllegalStateException: no idea");
+                ".state(...) threw java.lang.IllegalStateException: broken");
     }
 
     private static void assertFault(Simulation<?> simulation, String message) {
@@ -307,13 +307,13 @@ class SimulationFindingsTest {
     @DisplayName("has a supplier that throws")
     void supplierThrows() {
         SimulationFailure failure = onlyFailure(Simulation.<StateMachine>of(() -> {
-                    throw new IllegalStateException("none left");
+                    throw new IllegalStateException("supplier failed");
                 })
                 .seeds(1, 1));
 
         assertThat(failure.kind()).isEqualTo(Kind.SUPPLIER);
         assertThat(failure.message())
-                .isEqualTo("the supplier of state machines threw java.lang.IllegalStateException: none left");
+                .isEqualTo("the supplier of state machines threw java.lang.IllegalStateException: supplier failed");
     }
 
     @Test

@@ -94,7 +94,7 @@ class SimulationSnapshotsTest {
 
         @Override
         public void restore(InputStream in) throws IOException {
-            throw new IOException("what is this?");
+            throw new IOException("unknown format");
         }
     }
 
@@ -145,7 +145,7 @@ class SimulationSnapshotsTest {
         SimulationReport report = run(Unreadable::new, false);
 
         assertSnapshotFailure(report);
-        assertThat(report.failures().get(0).message()).contains("java.io.IOException: what is this?", "restore");
+        assertThat(report.failures().get(0).message()).contains("java.io.IOException: unknown format", "restore");
         assertThat(report.failures().get(0).cause()).containsInstanceOf(IOException.class);
     }
 }

@@ -19,7 +19,7 @@ class SimulationTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 60);
 
-    /** Counts commands and returns the count. */
+    /** Sums the sizes of the commands, and returns the sum. */
     static final class Counting implements StateMachine {
 
         private long count;

@@ -56,7 +56,7 @@ final class StorageScenario {
         return EntryRun.of(firstIndex, term, EntryKind.COMMAND, List.of(payloads));
     }
 
-    /** Opens the store on a disk, reads it all, and leaves it open, as a crash would. */
+    /** Opens the store on a disk and reads all of it. The store stays open, so that no clean close follows. */
     static Recovered recover(SimulatedDisk disk) {
         FileStorage storage = storageOn(disk);
         StoredState state = open(storage);
@@ -135,7 +135,7 @@ final class StorageScenario {
         storage.close();
     }
 
-    /** Keeps writing after a failure, which a server must not do. */
+    /** Syncs again after a failure, which a server must not do. */
     void syncAgain() {
         storage.sync();
     }

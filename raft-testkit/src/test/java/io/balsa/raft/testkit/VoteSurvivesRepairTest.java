@@ -93,7 +93,7 @@ class VoteSurvivesRepairTest {
         first.open(SELF, ALONE);
         first.writeHardState(vote(4));
         first.writeHardState(vote(5));
-        faults.failSync(2); // the first is that of the log
+        faults.failSync(2); // the first sync is the log's
         assertThatThrownBy(first::close).isInstanceOf(StorageException.class);
         disk.crash(Crash.PROCESS_ONLY, draws);
 

@@ -3,7 +3,8 @@ package io.balsa.raft.testkit.coverage;
 import java.util.Locale;
 
 /**
- * The events that a sweep counts, each with its minimum for {@value #SEEDS} seeds.
+ * The events that a sweep counts, each with its floor: its minimum for {@value #SEEDS} seeds. Sweeps print the names
+ * and labels, so those must not change.
  *
  * <p>Only actual effects in nodes, storage and network count, not faults that were planned and had none.
  * {@link CoverageWatch} derives most counters; its comment lists the rest.
@@ -29,7 +30,7 @@ public enum Counter {
     LONG_TRUNCATIONS("followers truncated conflicting suffix, >= 10", 50),
     /** A truncation reverted to the previous membership (section 4.1). */
     TRUNCATIONS_OF_MEMBERSHIP("truncation that removed a config entry", 50),
-    /** Entries were committed by the commit of an entry of a later term. */
+    /** An entry of an earlier term was committed along with one of the leader's own term. */
     COMMITTED_INDIRECTLY("entries of previous term committed indirectly", 1_000),
     /** An entry that was durable on a majority was overwritten. */
     FIGURE_8("Figure-8 situation", 10),
@@ -40,22 +41,22 @@ public enum Counter {
     SNAPSHOTS_SENT("snapshots sent", 500),
     /** A snapshot replaced a log. */
     SNAPSHOTS_INSTALLED("snapshots installed", 500),
-    /** A chunk arrived of an unneeded snapshot, or from the leader of an earlier term. */
+    /** A chunk arrived that belongs to an unneeded snapshot, or came from the leader of an earlier term. */
     SNAPSHOTS_STALE("snapshot install rejected as stale", 50),
     /** A chunk came from the current leader, to which the receiver had acknowledged entries after the snapshot. */
     SNAPSHOTS_BEHIND_TAIL("snapshot chunk behind the acknowledged tail", 2_000),
     /**
-     * Like {@link #SNAPSHOTS_BEHIND_TAIL}, but the snapshot ended above the receiver's commit index, so only the
-     * matching entry protects the tail.
+     * Like {@link #SNAPSHOTS_BEHIND_TAIL}, but the snapshot ended above the receiver's commit index. The receiver then
+     * keeps its later entries only because its log has the snapshot's last entry.
      */
     SNAPSHOTS_INSIDE_TAIL("snapshot chunk inside the uncommitted, acked tail", 200),
     /** A transfer resumed from data received from another leader or before a crash. */
     SNAPSHOTS_RESUMED("snapshot interrupted and resumed", 50),
-    /** The receiver's log extended beyond the snapshot. */
+    /** A snapshot was received by a server whose log extended beyond it. */
     SNAPSHOTS_ON_LONGER_LOG("snapshot install on a node with a longer log", 20),
-    /** The receiver's log conflicted with the committed log. */
+    /** A snapshot was received by a server whose log conflicted with the committed log. */
     SNAPSHOTS_ON_CONFLICTING_LOG("snapshot install with conflicting log", 20),
-    /** The receiver's log had a membership that was not committed. */
+    /** A snapshot was received by a server whose log had an uncommitted membership. */
     SNAPSHOTS_ON_MEMBERSHIP("snapshot install with uncommitted config entry", 10),
 
     /** A membership change was committed without a joint phase, and did more than record a store id. */
@@ -68,28 +69,31 @@ public enum Counter {
     JOINT_SURVIVED("joint survived leader change", 50),
     /** An operator repeated a change, and it succeeded. */
     CHANGES_REPEATED("changes repeated", 200),
-    /** An operator removed or readdressed a new voter that was still a learner. */
+    /**
+     * An operator withdrew the addition of a voter, by removing it or changing its address while it was still a
+     * learner.
+     */
     CHANGES_WITHDRAWN("changes withdrawn", 20),
-    /** An operator removed another voter while a new one was still a learner. */
+    /** An operator removed a voter while the addition of another was still waiting for it to catch up. */
     CHANGES_PASSED("changes that passed a waiting one", 10),
     /** A committed membership promoted a learner. */
     LEARNERS_PROMOTED("learner promoted", 100),
     /** A committed membership demoted a voter. */
     VOTERS_DEMOTED("voter demoted", 50),
-    /** A leader has committed the membership that takes its vote away. */
+    /** A leader committed its own removal or demotion. */
     LEADERS_REMOVED("leader removed itself", 50),
     /** A removed server requested votes or pre-votes. */
     REMOVED_SHOUTED("removed node kept shouting", 50),
-    /** A member got a heartbeat from a leader that its membership lacks; once for each term. */
+    /** A member got a heartbeat from a leader that is not in its membership. Counted once per term. */
     LEADERS_UNKNOWN_TO_MEMBER("member met a leader outside its membership", 70),
-    /** A joining node got a heartbeat from a leader that its seeds lack. */
+    /** A joining node got a heartbeat from a leader that is not among the seed members that it was started with. */
     LEADERS_UNKNOWN_TO_JOINER("joiner met a leader outside its seeds", 200),
 
     /** A server restarted. */
     RESTARTS("restarts", 3_000),
     /** A restart truncated a torn tail. */
     RESTARTS_TORN_TAIL("restarts with torn tail truncated", 300),
-    /** Entries that had been written, and not synced, were gone. */
+    /** A restart lost entries that were written but not synced. */
     RESTARTS_LOST_SUFFIX("restarts with lost un-synced suffix", 500),
     /** A partly written term-and-vote file was found. */
     RESTARTS_HALF_METADATA("restarts with half-written metadata file", 100),
@@ -120,9 +124,9 @@ public enum Counter {
     MESSAGES_DUPLICATED("messages duplicated", 50_000),
     /** A message arrived after one that was sent later. */
     MESSAGES_REORDERED("messages reordered", 50_000),
-    /** The receiver was in a later term. */
+    /** A message arrived at a server in a later term. */
     MESSAGES_A_TERM_LATE("messages delivered >= 1 term late", 5_000),
-    /** The receiver was two or more terms ahead. */
+    /** A message arrived at a server that was two or more terms ahead. */
     MESSAGES_TERMS_LATE("messages delivered >= 2 terms late", 500),
     /** A link let messages through in one direction and stopped some in the other. */
     ONE_WAY_PARTITIONS("one-way partitions", 100),
@@ -175,7 +179,7 @@ public enum Counter {
     /** A leadership transfer did not complete in time. */
     TRANSFERS_ABORTED("leadership transfers aborted", 50),
 
-    /** A node of another history met a cluster, was refused and kept its data. */
+    /** A node with data from another cluster of the same name was refused, and kept its data. */
     FOREIGN_HISTORIES_REFUSED("foreign histories refused", 100),
     /** A majority lost its disks, and did not bootstrap over the survivor's data. */
     SECOND_BOOTSTRAPS_REFUSED("second bootstraps refused", 20),
@@ -213,7 +217,7 @@ public enum Counter {
     FILE_SETS_RESTORED("file sets restored", 200),
     /** A restore hard-linked a stored file. */
     FILES_LINKED("snapshot files restored by link", 200),
-    /** A receiver moved past content that it already had. */
+    /** A snapshot transfer skipped files that the receiver already had. */
     FILES_SKIPPED("snapshot transfers that skipped files", 30),
     /** The proposer's own node refused a command. */
     INVALID_REFUSED("invalid commands refused locally", 1_000),
@@ -223,7 +227,9 @@ public enum Counter {
     MINORITIES_STOPPED("minorities stopped after recovery", 500),
     /** A minority of the voters was stopped as soon as all nodes reported clean health, and the others served (L9). */
     MINORITIES_STOPPED_ON_HEALTH("minorities stopped on clean health", 200),
-    /** A liveness phase ran; each seed has one. */
+    /**
+     * A liveness phase ran: the fault-free end of a run, in which the cluster must make progress. Each seed has one.
+     */
     LIVENESS_RUN("liveness phases run", Counter.SEEDS),
     /** Liveness phases in which no progress was possible; must be fewer than one per hundred seeds. */
     LIVENESS_INCONCLUSIVE("liveness phases legit-inconclusive", 20, true);

@@ -30,8 +30,8 @@ import java.util.Optional;
 /**
  * Derives the {@link Counter counters} from the internal events of a cluster's servers.
  *
- * <p>The simulated world counts the rest itself, through {@link Coverage#count}: the fates of frames, cuts that dropped
- * a message, client results, disk failures that stopped a node, and liveness.
+ * <p>The simulator counts the rest itself, through {@link Coverage#count}: dropped, duplicated and reordered messages,
+ * partitions that dropped a message, client results, disk failures that stopped a node, and liveness.
  */
 public final class CoverageWatch {
 
@@ -69,12 +69,12 @@ public final class CoverageWatch {
 
     private WatchedServer server(NodeId id) {
         if (id.value() > byNumber.size()) {
-            throw new IllegalArgumentException(id + " is not of this cluster");
+            throw new IllegalArgumentException(id + " is not a server of this cluster");
         }
         return byNumber.get((int) id.value() - 1);
     }
 
-    /** Majorities are those of the membership that was committed last. */
+    /** Makes the last committed membership the one whose majorities are tracked. */
     private void updateVoters() {
         majorities.setVoters(
                 memberships.latest().voters().stream().map(this::server).toList());
@@ -200,12 +200,12 @@ public final class CoverageWatch {
 
     // --- requests ---
 
-    /** An operator was refused a snapshot. Other refusals are seen where they are made, in the core. */
+    /** Records a refused snapshot request. The core's notices report all other refusals. */
     public void onSnapshotRefused(ChangeRefusal reason) {
         marks.onRefusal(reason);
     }
 
-    /** An operator's repetition or withdrawal of a change has succeeded. */
+    /** Counts a membership change that an operator repeated or withdrew successfully. */
     public void onFollowUp(Counter kind) {
         coverage.count(kind);
     }
@@ -269,7 +269,8 @@ public final class CoverageWatch {
     }
 
     /**
-     * The counter for a refusal of this pre-vote. A stale request is refused for that reason alone, and does not count.
+     * The counter to increase if this pre-vote is refused. A request of an earlier term gets
+     * {@link Counter#MESSAGES_A_TERM_LATE}, which stands for no counter, because its term alone explains the refusal.
      */
     private static Counter refusalCounter(RaftCore core, PreVote request) {
         if (request.term() < core.currentTerm()) {
@@ -345,7 +346,7 @@ public final class CoverageWatch {
         server.commitIndex = ready.commitIndex();
     }
 
-    /** Replies are sent in the order of the requests. */
+    /** Matches a reply with its request. Replies are sent in the order of the requests. */
     private void onPreVoteReply(WatchedServer server, PreVoteReply reply) {
         Counter refused = server.preVotes.poll();
         if (refused != null && !reply.granted() && refused != Counter.MESSAGES_A_TERM_LATE) {
@@ -353,7 +354,7 @@ public final class CoverageWatch {
         }
     }
 
-    /** A server is about to send this. */
+    /** Called before a server sends this message. */
     public void onSent(Message message) {
         message.dispatch(sent);
         if (message instanceof RequestVoteReply reply && !reply.granted()) {

@@ -20,7 +20,6 @@ final class DurableMajorities {
         this.coverage = coverage;
     }
 
-    /** From now on these are the voters. */
     void setVoters(List<WatchedServer> next) {
         voters = next;
     }
@@ -72,7 +71,9 @@ final class DurableMajorities {
         }
     }
 
-    /** The entries from this index on are overwritten. */
+    /**
+     * Counts figure 8 if the entries from this index on, which are being overwritten, include one that a majority had.
+     */
     private void countOverwritten(TermLog durable, int first) {
         boolean overwritten = false;
         for (int index = first; index <= durable.last(); index++) {

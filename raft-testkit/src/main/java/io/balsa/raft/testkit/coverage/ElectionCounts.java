@@ -34,7 +34,7 @@ final class ElectionCounts {
         return terms.computeIfAbsent(term, absent -> new Term());
     }
 
-    /** A voter has refused, because it has given its vote of this term to another. */
+    /** Records that a voter refused a candidate because it had voted for another in this term. */
     void onContested(long term) {
         term(term).contested = true;
     }
@@ -52,8 +52,7 @@ final class ElectionCounts {
             server.candidacyTerm = change.term();
         }
         if (server.role == RaftRole.LEADER && change.role() != RaftRole.LEADER) {
-            // A leader also steps down in its own term if it loses its vote or its disk is too
-            // slow.
+            // A leader also steps down in its own term if it loses its vote or its disk is too slow.
             if (change.term() == server.term && server.isVoter() && !server.waitsForDisk(maxSyncNanos)) {
                 coverage.count(Counter.CHECK_QUORUM_STEP_DOWNS);
             }

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.coverage;
 
-/** What runs of multi-group hosts count, with floors for {@value Counter#SEEDS} seeds. */
+/** The events that runs of multi-group hosts count, with floors for {@value Counter#SEEDS} seeds. */
 public enum HostCounter {
     /** One for each seed. */
     RUNS("host runs", 1),
@@ -12,27 +12,30 @@ public enum HostCounter {
     SESSION_QUOTAS("session quotas filled by dead clients", 30),
     /** Dead clients left as many unacknowledged results as a group keeps. */
     RESULT_QUOTAS("result quotas filled by dead clients", 120),
-    /** Clients with short deadlines left a leader that had gone silent. */
+    /** Clients with short deadlines switched away from a leader that had stopped replying. */
     SILENT_HOSTS("silent leaders left by impatient clients", 200),
     /** All groups were restored from backups under running clients. */
     RESTORES("restores under running clients", 150),
     /** All groups were bootstrapped again under running clients. */
     NEW_BOOTSTRAPS("new bootstraps under running clients", 40),
-    /** A minority was stopped after the groups had settled (L8). */
+    /** A minority of the hosts was stopped after all groups had recovered from the faults (L8). */
     MINORITY_STOPS("minorities stopped after settling", 1_000),
-    /** A minority was stopped when health was clean, but the groups had not settled (L9). */
+    /**
+     * A minority of the hosts was stopped as soon as all reported clean health, before the groups had fully recovered
+     * (L9).
+     */
     EARLY_MINORITY_STOPS("minorities stopped on clean health, before settling", 800),
-    /** A replica stopped its timers. */
+    /** An idle replica became quiescent: it stopped its heartbeat and election timers. */
     QUIESCED("replicas quiesced", 20_000),
-    /** A replica restarted them. */
+    /** A quiescent replica restarted its timers. */
     RESUMED("replicas resumed", 20_000),
-    /** A host let a replica campaign. */
+    /** A host, which limits concurrent elections, allowed a replica to campaign. */
     ELECTION_TURNS("election turns", 10_000),
     /** A quiescent group replaced its leader without any request. */
     IDLE_FAILOVERS("failovers without client traffic", 1_000),
     /** A group woke after several election timeouts and kept its leader. */
     CALM_WAKE_UPS("wake-ups that kept the leader", 1_000),
-    /** A replica stretched its heartbeat interval. */
+    /** A replica lengthened its heartbeat interval, because its host had many active replicas. */
     CROWDED("replicas on a crowded host", 10_000),
     /** A host's consensus workers fell behind, and all groups kept their leaders. */
     BACKLOGS("backlogs that kept the leaders", 300),
@@ -44,15 +47,15 @@ public enum HostCounter {
     APPLY_STALLS("state machines blocked", 300),
     /** A host lost power in a disk operation. */
     POWER_CUTS("power cuts", 500),
-    /** A restart finished a deletion. */
+    /** A restart finished the interrupted deletion of a replica. */
     DELETIONS_RESUMED("deletions finished after a crash", 50),
     /** A deleted replica came back with a new store. */
     REJOINS("replicas deleted and rejoined", 500),
     /** A replica was deleted as soon as its removal was reported to the operator. */
     PROMPT_DELETIONS("replicas deleted right after their removal", 50),
-    /** A replica that was down during its removal found out, and became quiescent. */
+    /** A replica that was down during its removal learned of it later, and became quiescent. */
     MISSED_REMOVALS("replicas that missed their removal", 50),
-    /** An empty replica that the group had as a member was not deleted. */
+    /** A host refused to delete an empty replica, because its group had it as a member. */
     JOINERS_KEPT("deletions of a joining member refused", 50),
     /** The shared log made a group drop its trailing entries. */
     COMPACTIONS("compactions for the shared log", 10_000),
@@ -64,23 +67,23 @@ public enum HostCounter {
     DATABASES_RESUMED("databases resumed", 3_000),
     /** A database was compared with a full replay. */
     DATABASES_COMPARED("databases compared with a replay", 10_000),
-    /** A crash took transactions from a database. */
+    /** A crash lost a database's latest transactions. */
     DATABASE_TAILS_LOST("database tails lost", 2_000),
     /** A database was deleted, or rebuilt on request. */
     DATABASES_DISCARDED("databases deleted or rebuilt", 40),
     /** A host lost power in a transaction or a restore. */
     CRASHES_IN_DATABASES("power cuts in a database", 30),
-    /** A listener was notified of a gain. */
+    /** A listener was notified that its replica had become leader. */
     LEADERSHIPS_GAINED("leaderships gained", 10_000),
-    /** A listener of a running replica was notified of a loss. */
+    /** A listener was notified that its running replica had lost leadership. */
     LEADERSHIPS_LOST("leaderships lost", 2_000),
-    /** A listener was notified of a loss after its replica had stopped. */
+    /** A listener was notified of lost leadership after its replica had stopped. */
     LOSSES_AFTER_STOP("leaderships lost by a stopped replica", 400),
     /** A listener waited at least half an election timeout for a thread. */
     LATE_LISTENER_CALLS("late listener calls", 1_000),
     /** A leader was replaced before it had committed its last commands. */
     COMMANDS_INHERITED("failovers with uncommitted commands", 150),
-    /** A later leader overwrote an activation. */
+    /** A later leader overwrote an entry that activates a feature level. */
     ACTIVATIONS_OVERWRITTEN("activations overwritten", 150),
     /** A stopped host lost a sector of its log. */
     SECTORS_LOST("log sectors lost", 80),
@@ -88,15 +91,15 @@ public enum HostCounter {
     SNAPSHOTS_CORRUPTED("idle snapshots corrupted", 150),
     /** An idle replica replaced the snapshot that its scrubber found corrupt. */
     SNAPSHOTS_SCRUBBED("snapshots replaced after scrubbing", 30),
-    /** A replica received a snapshot that needed a transfer slot. */
+    /** A replica received a snapshot large enough to count against the host's limit on concurrent transfers. */
     LARGE_SNAPSHOTS("large snapshots received", 200),
-    /** A host found a link congested, and kept entries in its fair queue. */
+    /** A host found a link congested, and held entries back in the queue that its groups share. */
     ENTRIES_HELD_BACK("checks that found a link congested", 50_000),
     /** A group committed promptly while another congested its links. */
     CONGESTED_WRITES("prompt writes on congested links", 200),
-    /** A host or replica failed while its beats and signals were in flight. */
+    /** A host or replica failed while its host-level liveness and quiescence messages were in flight. */
     FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 150),
-    /** A host or replica failed and restarted while its beats and signals were in flight. */
+    /** A host or replica failed and restarted while such messages were in flight. */
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
     /** A peer was reported gone after it had restarted. */
     LATE_DEATH_REPORTS("deaths reported after the restart", 30);
@@ -109,7 +112,7 @@ public enum HostCounter {
         this.floor = floor;
     }
 
-    /** What it counts. */
+    /** The label in reports. */
     public String label() {
         return label;
     }

@@ -15,7 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@link CoverageWatch} remembers of one server. */
+/** The state that {@link CoverageWatch} tracks for one server. */
 final class WatchedServer {
 
     /** The writes of a Ready, and the time at which they were requested. */
@@ -127,7 +127,7 @@ final class WatchedServer {
         return false;
     }
 
-    /** The process is gone. */
+    /** Discards the volatile state, because the process has ended. */
     void onStopped() {
         unsynced.clear();
         preVotes.clear();

@@ -3,7 +3,9 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.AppendEntriesAccepted;
 
-/** Checks that a follower keeps the entries that it acknowledged to a leader for as long as it stays in that term (D9). */
+/**
+ * Checks that a follower keeps the entries that it acknowledged to a leader for as long as it stays in that term (D9).
+ */
 final class AcknowledgedTail {
 
     private final ServerView view;
@@ -33,7 +35,7 @@ final class AcknowledgedTail {
         }
     }
 
-    /** The view's log already has this Ready's entries. */
+    /** Checks a Ready, whose entries have already been appended to the view's log. */
     void onReady(Ready ready) {
         if (index > 0 && ready.term() == term && (ready.lastIndex() < index || !view.log.has(index, hash))) {
             throw new Violation(

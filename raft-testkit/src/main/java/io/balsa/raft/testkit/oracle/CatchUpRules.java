@@ -14,14 +14,14 @@ import java.util.function.Function;
 
 /**
  * Checks that a leader promotes only members that have caught up (section 4.2.1). The member must have been a learner,
- * and must have on disk at least the log that the leader had when it was elected. Commits then never depend on a
- * newcomer that lacks the log (L6). If the member has lost entries since, that counts only once the leader has been
- * notified.
+ * and must have on disk at least the log that the leader had when it was elected. Commits then never depend on a new
+ * voter that lacks the log (L6). A member that has lost entries since is excused until it has reported the loss to the
+ * leader.
  */
 final class CatchUpRules {
 
     private final ServerView leader;
-    // excludes retracted acknowledgements; never iterated
+    // by follower: the highest acknowledged index, lowered when it reports a loss; never iterated
     private final Map<NodeId, Long> acknowledged = new HashMap<>();
 
     CatchUpRules(ServerView leader) {
@@ -74,13 +74,13 @@ final class CatchUpRules {
             if (!before.contains(id) || (!isExcused && voter.store().last() < requiredIndex)) {
                 throw new Violation(
                         "L6",
-                        leader.id + " gives " + id + " a vote at " + index + ", although it has entries up to "
-                                + voter.store().last() + " only");
+                        leader.id + " makes " + id + " a voter at " + index + ", although its log ends at "
+                                + voter.store().last());
             }
         }
     }
 
-    /** The end of the leader's log at its election, as far as the log still shows it. */
+    /** The last index before the leader's own term, or the start of its log if that is later. */
     private long lastIndexBeforeTerm(long index) {
         long term = leader.log.termAt(index);
         long last = index;

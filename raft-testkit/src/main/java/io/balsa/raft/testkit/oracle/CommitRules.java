@@ -32,7 +32,8 @@ final class CommitRules {
         boolean isLeaderOfAnotherTerm =
                 ready.role() == RaftRole.LEADER && last > committedLog.size() && term != ready.term();
         if (isDecidedHere && (!isOfOwnTerm || isLeaderOfAnotherTerm)) {
-            throw new Violation("S8", view.id + " committed by counting " + last + ", which is of term " + term);
+            throw new Violation(
+                    "S8", view.id + " committed entry " + last + " by counting replicas, but it is of term " + term);
         }
         view.commitIndex = last;
         if (last > committedLog.size()) {
@@ -43,9 +44,9 @@ final class CommitRules {
     }
 
     /**
-     * Requires a quorum of the membership in effect at the commit. If the same Ready appended a new membership, the
-     * commit may have come before or after it, but the previous membership must first have been committed by its own
-     * quorum (M2).
+     * Requires a quorum of the membership in effect at the commit, and returns that membership. If the same Ready
+     * appended a new membership, either one may have been in effect. The new one counts only if the previous one was
+     * first committed by its own quorum (M2).
      */
     private Electorate requireQuorum(ServerView leader, long last, PreviousMembership before) {
         Electorate current = leader.electorate();

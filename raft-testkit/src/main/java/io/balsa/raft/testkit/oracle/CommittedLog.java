@@ -16,7 +16,7 @@ final class CommittedLog {
     private long[] results = new long[64]; // hashes of command results; 0 if none was seen
     private int[] lastCommands = new int[64]; // by index: the last command at or before it
     private final MembershipRows memberships;
-    private long forcedIndex; // 0 if there is none
+    private long forcedIndex; // of the forced membership after a restore; 0 if there is none
     private int size;
     private int startOfLastTerm = 1;
     private int startOfLastCommitTerm = 1;
@@ -26,11 +26,14 @@ final class CommittedLog {
         memberships = new MembershipRows(initialMembership);
     }
 
-    /** Takes over another log up to this index, as a restore from a backup does. The next entry is a forced membership. */
+    /**
+     * Copies another log up to this index, as a restore from a backup does. The next entry is a forced membership,
+     * which is written offline without a quorum.
+     */
     void copyPrefixOf(CommittedLog other, long last) {
         terms = other.terms.clone();
         hashes = other.hashes.clone();
-        commitTerms = other.terms.clone(); // the new history reuses the later terms in which they were committed
+        commitTerms = other.terms.clone(); // the real commit terms may be later ones, which the new history reuses
         results = Arrays.copyOf(Arrays.copyOf(other.results, (int) last), terms.length);
         lastCommands = other.lastCommands.clone();
         memberships.copyFrom(other.memberships);
@@ -98,7 +101,7 @@ final class CommittedLog {
         }
     }
 
-    /** The log's entries up to {@code last} are committed now, by the leader of this term. */
+    /** Records that the leader of {@code commitTerm} has committed this log's entries up to {@code last}. */
     void extend(LogMirror log, long last, long commitTerm) {
         while (last > terms.length) {
             int capacity = 2 * terms.length;
@@ -147,8 +150,8 @@ final class CommittedLog {
     }
 
     /**
-     * The index up to which any log with an entry of this term must match. It covers the entries that the term's leader
-     * inherited and that an earlier leader, or this leader itself, committed (S10).
+     * The length of the committed prefix that any log with an entry of this term must contain (S10). It consists of the
+     * entries of earlier terms that were committed in this term or before.
      */
     long prefixRequiredByTerm(long term) {
         if (size == 0 || term > commitTerms[size - 1]) {

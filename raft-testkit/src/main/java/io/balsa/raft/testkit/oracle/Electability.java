@@ -11,8 +11,8 @@ import java.util.function.Predicate;
  * Decides from their disks whether a set of servers can elect a leader. A candidate must be a voter in its own latest
  * membership, and a quorum of that membership must have logs no more up-to-date than its own.
  *
- * <p>A learner may have the most up-to-date log. Candidates that need its vote in an uncommitted membership must then
- * wait for another server with an equally recent log.
+ * <p>A live majority is not always enough. A candidate's uncommitted membership may need the vote of a server that has
+ * a more up-to-date log but cannot campaign, because it considers itself a learner.
  */
 final class Electability {
 
@@ -38,7 +38,7 @@ final class Electability {
                 && (!membership.isJoint() || isMajority(membership.outgoingVoters(), votes));
     }
 
-    /** Section 3.6.1: "the log with the later term is more up-to-date"; of the same term, the longer one. */
+    /** Section 3.6.1: "the log with the later term is more up-to-date". If the terms are equal, the longer log is. */
     private static boolean wouldVote(StoreView voter, StoreView candidate) {
         return !voter.isUnderRepair()
                 && (voter.lastTerm() < candidate.lastTerm()

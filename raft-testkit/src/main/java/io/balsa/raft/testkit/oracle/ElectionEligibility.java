@@ -12,13 +12,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks whether one incarnation of a server may campaign and vote. It may be bound by a leader's lease, have a slow
- * disk, have lost its vote record, or have learned of its removal. No rule limits the election timer of a server that
- * may not campaign.
+ * Tracks whether one incarnation of a server may campaign and vote. It may not campaign while it is bound by a leader's
+ * lease, has a slow or full disk, has lost its store or entries, or knows of its removal. {@link ElectionRules} does
+ * not limit the election timer of such a server.
  */
 final class ElectionEligibility {
 
-    /** A Ready that has something to write. */
+    /** A Ready whose writes are not durable yet, and the time at which it was produced. */
     private record PendingWrite(long number, long nanos) {}
 
     private final ServerView view;
@@ -109,7 +109,7 @@ final class ElectionEligibility {
         return !membership.isJoint() && membership.voters().size() == 1 && membership.isVoter(core.self());
     }
 
-    /** Whether a leader's lease certainly still rests on this server's replies. */
+    /** Whether the server replied to a leader so recently that the leader may hold a lease, so it must not vote. */
     boolean isBoundByLease(RaftCore core) {
         return isBoundSince(earliestContactNanos) && !isOnlyVoter(core);
     }

@@ -43,14 +43,14 @@ final class ElectionRules {
     private final TimeLimits limits;
     private final ElectionEligibility eligibility;
     private final List<Grantable> grantable = new ArrayList<>();
-    private @Nullable Membership rankedMembership; // for which prioritiesAbove was computed
+    private @Nullable Membership rankedMembership; // the membership for which prioritiesAbove was computed
     private int prioritiesAbove;
     private boolean timeIsKnown;
     private long nowNanos;
     private long leaderContactNanos; // the last contact with a leader
     private boolean leaderGone; // the leader was reported gone since that contact
     private long latestDeadlineNanos; // the latest time at which a follower's election timer may expire
-    private long maxWaitNanos; // before the last step
+    private long maxWaitNanos; // the longest election timer, as of before the last step
     private @Nullable Message uncheckedMessage; // the last message stepped, not yet checked
     private boolean timePassed; // whether the last input was TimePassed
     private RaftRole roleBefore = RaftRole.FOLLOWER;
@@ -92,19 +92,24 @@ final class ElectionRules {
         termBefore = core.currentTerm();
     }
 
-    /** After quiescence and under a backlog, a follower's timer runs from the last contact with its leader's host. */
+    /**
+     * Postpones the latest deadline. After its group was idle, and while its host is overloaded, a follower's timer
+     * runs from the last contact with its leader's host.
+     */
     private void onHostContact(long silentNanos) {
         long postponed = Math.max(0, nowNanos - silentNanos - leaderContactNanos);
         leaderContactNanos += postponed;
         latestDeadlineNanos += postponed;
     }
 
-    /** Checks a Ready. */
     void onReady(Ready ready) {
         eligibility.onReady(ready);
     }
 
-    /** A follower's timer runs for at most twice the election timeout, plus one timeout for each higher priority. */
+    /**
+     * A follower's timer runs for at most twice the election timeout, plus one timeout for each higher election
+     * priority among the voters.
+     */
     @SuppressWarnings("ReferenceEquality") // an equal membership is only evaluated again
     private long maxWaitNanos(RaftCore core) {
         if (rankedMembership != core.membership()) {
@@ -182,7 +187,7 @@ final class ElectionRules {
         } else if (timePassed
                 && (!eligibility.mustCampaign(core) || core.awaitsElectionTurn())
                 && latest - latestDeadlineNanos > 0) {
-            latestDeadlineNanos = latest; // its wait may have expired, and it keeps waiting
+            latestDeadlineNanos = latest; // it may not campaign yet, so an expired timer is restarted
         }
         if (core.role() == RaftRole.FOLLOWER
                 && timeIsKnown
@@ -199,7 +204,7 @@ final class ElectionRules {
         mustKeepTerm = false;
         boolean isStale = message != null && message.term() < termBefore;
         boolean isPreVoteMessage = message instanceof PreVote || message instanceof PreVoteReply;
-        boolean isRemovalNotice = message instanceof RequestVoteReply reply // it has been removed, whatever the term
+        boolean isRemovalNotice = message instanceof RequestVoteReply reply // a removal notice counts in any term
                 && reply.removedAt() > 0
                 && roleBefore == RaftRole.CANDIDATE;
         if (isStale && !isPreVoteMessage && !isRemovalNotice && core.role() != roleBefore) {
@@ -212,7 +217,7 @@ final class ElectionRules {
     private void checkTransfer(RaftCore core, @Nullable Message message) {
         boolean isCampaigning = core.role() == RaftRole.CANDIDATE && core.currentTerm() == termBefore + 1;
         if (mustCampaign && !isCampaigning) {
-            throw new Violation("L2", self + " is asked to lead, " + message + ", and is " + core.role());
+            throw new Violation("L2", self + " received " + message + " and must campaign, but is " + core.role());
         }
         mustCampaign = false;
     }

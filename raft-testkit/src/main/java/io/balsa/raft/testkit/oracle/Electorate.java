@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 final class Electorate {
 
-    /** A member and the store id that the membership records for it; 0 if none. */
+    /** A member and the store id that the membership records for it, which is 0 if it records none. */
     record MemberStore(ServerView server, long store) {
 
         boolean holds(long index, long hash) {

@@ -9,7 +9,7 @@ final class FullCheck {
 
     private final List<ServerView> servers;
     private final CommittedLog committedLog;
-    private @Nullable Electorate committedBy; // the membership by which the last entry was committed
+    private @Nullable Electorate committedBy; // the membership whose quorum committed the last entry
 
     FullCheck(List<ServerView> servers, CommittedLog committedLog) {
         this.servers = servers;
@@ -17,8 +17,8 @@ final class FullCheck {
     }
 
     /**
-     * Records a commit by the leader of this term. An old leader may commit late, since later leaders have the entries
-     * (S4).
+     * Records a commit by the leader of this term, and checks all servers against it. A deposed leader may still
+     * commit, provided that the later leaders have the entries (S4).
      */
     void onCommitted(Electorate electorate, long term) {
         committedBy = electorate;
@@ -43,9 +43,10 @@ final class FullCheck {
     /**
      * Checks S10: a durable log that ends in term T holds every entry of an earlier term that was committed by term T.
      *
-     * <p>The stronger claim, that a more up-to-date log holds everything that another server knows to be committed, is false. A
-     * leader of term 4 can commit an entry of term 2 while another server holds a conflicting entry of term 3 (figure 8 of the
-     * paper). That server's log is more up-to-date than one that ends in term 2, but it can no longer win an election.
+     * <p>The stronger claim, that a more up-to-date log holds everything that another server knows to be committed, is
+     * false. A leader of term 4 can commit an entry of term 2 while another server holds a conflicting entry of term 3
+     * (figure 8 of the paper). That server's log is more up-to-date than one that ends in term 2, but it can no longer
+     * win an election.
      */
     void checkUpToDate(ServerView view) {
         StoreView store = view.store();

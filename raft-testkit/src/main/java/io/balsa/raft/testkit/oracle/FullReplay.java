@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Replays the committed log once, without snapshots or restarts. What a database holds at an index must equal it (P2). */
+/**
+ * Replays the committed log once, without snapshots or restarts. The Raft records that a durable state machine has
+ * stored in its database must equal the replay's state at the same index (P2).
+ */
 public final class FullReplay {
 
     private record State(
@@ -35,24 +38,24 @@ public final class FullReplay {
     private ByteBuffer groupState = ByteBuffer.allocate(0);
     private ByteBuffer sessions = encodeSessions();
 
-    /** For a cluster with these settings. */
+    /** Creates the replay of a cluster with these settings. */
     public FullReplay(RaftConfig config) {
         isHashed = config.divergenceInterval() > 0;
     }
 
-    /** The cluster runs with these limits instead of the standard ones. Call it before the first entry. */
+    /** Replaces the standard session limits. Must be called before the first entry. */
     public void limitSessions(SessionLimits limits) {
         table.limitTo(limits);
     }
 
-    /** Some server has applied this entry, of any kind. Only the first report of an index counts. */
+    /** Records that a server has applied this entry, of any kind. Only the first report of an index counts. */
     public void onApplied(EntryRun run, long index, byte[] result) {
         if (index != states.size() + 1L) {
             return;
         }
         boolean isSessionEntry = run.kind() == EntryKind.SESSION;
         if (index == 1 || (isSessionEntry && SessionRequest.hasLaterVersion(run.payload(index)))) {
-            groupState = run.payload(index); // the first no-op and activations carry the whole group state
+            groupState = run.payload(index); // see GroupStates
         } else if (isSessionEntry) {
             SessionScope scope =
                     new SessionScope(GroupStates.libraryLevel(groupState), GroupStates.historyId(groupState));
@@ -84,7 +87,8 @@ public final class FullReplay {
     /**
      * Checks the contents of a database.
      *
-     * @param dataIndex the last command in its data, which the workload compares with its own replay
+     * @param dataIndex the index of the last command that the application's data reflects; the workload checks the data
+     *     itself
      */
     public void check(NodeId server, Map<Long, byte[]> records, long dataIndex) {
         ByteBuffer saved = ByteBuffer.wrap(RunningNode.replicatedBytes(records));

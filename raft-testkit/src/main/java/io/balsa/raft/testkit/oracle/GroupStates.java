@@ -2,7 +2,10 @@ package io.balsa.raft.testkit.oracle;
 
 import java.nio.ByteBuffer;
 
-/** Reads the payload of a first no-op or an activation, as {@code docs/upgrades.md} specifies it. An empty one means the baseline. */
+/**
+ * Reads a group's state, which holds its feature levels and history id. It is the payload of the log's first no-op and
+ * of each entry that activates a level; see {@code docs/upgrades.md}. An empty payload means level 1 and no history id.
+ */
 final class GroupStates {
 
     private static final int LIBRARY_LEVEL_AT = 2;

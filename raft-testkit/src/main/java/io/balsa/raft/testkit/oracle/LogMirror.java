@@ -20,7 +20,7 @@ final class LogMirror {
     private int base;
     private int last;
 
-    /** An empty log of a server that knows this membership. */
+    /** Creates an empty log with this initial membership. */
     LogMirror(CommittedLog committedLog, MembershipRows.Row initial) {
         this.committedLog = committedLog;
         memberships = new MembershipRows(initial.membership());

@@ -55,7 +55,7 @@ final class MembershipRules {
         if (before.index() > ready.commitIndex()) {
             throw new Violation(
                     before.membership().isJoint() ? "M4" : "M2",
-                    view.id + " appends a membership at " + index + " while that of " + before.index()
+                    view.id + " appends a membership at " + index + " while the one at " + before.index()
                             + " is not committed");
         }
         if (view.log.termAt(ready.commitIndex()) != ready.term()) {
@@ -96,7 +96,9 @@ final class MembershipRules {
         }
     }
 
-    /** A voter with a different store counts as a different voter. */
+    /**
+     * Whether all voters of both memberships keep their store ids. One with a new store counts as a different voter.
+     */
     private static boolean keepsStoreIds(Membership before, Membership after) {
         for (NodeId id : before.members().keySet()) {
             if (before.isVoter(id) && after.isVoter(id) && !hasSameStore(before, after, id)) {

@@ -21,7 +21,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
 
 /**
- * Checks that the state which an outgoing message vouches for is on the sender's disk (D3). A new kind of message does
+ * Checks that the state on which an outgoing message depends is on the sender's disk (D3). A new kind of message does
  * not compile until it has a rule here.
  */
 final class MessageChecks implements Message.Handler {
@@ -93,7 +93,7 @@ final class MessageChecks implements Message.Handler {
                         && committedLog.membershipAsOf(index).index() == index
                         && !committedLog.membershipAsOf(index).membership().contains(reply.to()));
         if (!isRemovalCommitted) {
-            throw new Violation("L1", reply + ", but no membership is committed at " + index + " that lacks it");
+            throw new Violation("L1", reply + ", but entry " + index + " is not a committed removal of the receiver");
         }
     }
 
@@ -209,7 +209,7 @@ final class MessageChecks implements Message.Handler {
     @Override
     public void onRepairRequest(RepairRequest request) {}
 
-    /** Only the leader of its term may send it. */
+    /** The sender must be the leader of the term. */
     @Override
     public void onRepairReply(RepairReply reply) {
         requireLeadership(reply);

@@ -8,9 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks the entries that each pending acknowledgement refers to: those in the log when the core produced the reply. If
- * a write in the same sync has replaced them since, the reply must not be sent (D3), even if it could no longer mislead
- * any leader.
+ * Tracks the entries that each unsent acknowledgement refers to: those in the log when the core produced the reply. If
+ * a later write of the same sync has replaced them, the reply must not be sent (D3), even where it would be harmless.
  */
 final class PendingAcknowledgements {
 

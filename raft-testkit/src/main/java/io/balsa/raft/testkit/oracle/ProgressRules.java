@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a leader's view of its followers (S11). Within a term the match index, the confirmed heartbeat round and the lease
- * round only grow, and the match index never exceeds what the follower acknowledged in that term.
+ * Checks a leader's view of its followers (S11). Within a term the match index, the confirmed heartbeat round and the
+ * lease round only grow, and the match index never exceeds what the follower acknowledged in that term.
  *
- * <p>All three may start over when the follower replies from another store or has left the membership. The match index may
- * also fall to where a follower reports that corruption has cut its log.
+ * <p>All three may start over when the follower replies from another store or has left the membership. The match index
+ * may also fall to where a follower reports that corruption has cut its log.
  */
 final class ProgressRules {
 
@@ -55,7 +55,7 @@ final class ProgressRules {
         }
     }
 
-    /** The leader of this term now has this view of a follower. */
+    /** Checks the leader's current view of a follower against the previous one. */
     void check(long leaderTerm, PeerProgress current) {
         Peer peer = peer(leaderTerm, current.id());
         PeerProgress previous = peer.previous;

@@ -9,7 +9,7 @@ import io.balsa.raft.message.ReadReply;
 
 /**
  * Checks the index at which reads are served. It must not be below the highest commit index at the time of the request
- * (R2; R3 for lease reads), and the leader must already know its commit index.
+ * (R2; R3 for lease reads). The leader must also have committed an entry of its own term.
  */
 final class ReadIndexRules {
 
@@ -73,8 +73,8 @@ final class ReadIndexRules {
         if (committedAtRequest == null || index < committedAtRequest) {
             throw new Violation(
                     invariant,
-                    view.id + " may serve read " + readId + " at " + index + "; when it was asked, "
-                            + committedAtRequest + " was committed");
+                    view.id + " may serve read " + readId + " at " + index + "; at the request, " + committedAtRequest
+                            + " was committed");
         }
     }
 

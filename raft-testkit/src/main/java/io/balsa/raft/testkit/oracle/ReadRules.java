@@ -96,9 +96,7 @@ final class ReadRules {
 
     private void confirm(HeartbeatReply reply) {
         if (reply.round() > round) {
-            throw new Violation(
-                    "R2",
-                    self + " hears " + reply + " before it sends round " + reply.round() + ": " + round + " so far");
+            throw new Violation("R2", self + " receives " + reply + ", but has sent only " + round + " rounds");
         }
         confirmedRounds
                 .computeIfAbsent(reply.from(), from -> new HashMap<>())
@@ -216,7 +214,8 @@ final class ReadRules {
         }
         throw new Violation(
                 "R2",
-                self + " answers " + read + ", asked after round " + preceding.round + " of term " + term
-                        + ", but no quorum has confirmed a later one: " + confirmedRounds.size() + " have any");
+                self + " answers " + read + ", requested after round " + preceding.round + " of term " + term
+                        + ", but no quorum has confirmed a later one: " + confirmedRounds.size()
+                        + " servers have replied");
     }
 }

@@ -76,8 +76,8 @@ public final class SafetyOracle {
     }
 
     /**
-     * The oracle of a cluster that is restored from a backup. It shares this one's history up to the backup's index, and a forced
-     * membership follows.
+     * Creates the oracle of a cluster that is restored from a backup. It shares this oracle's history up to the
+     * backup's index. The next entry is the membership that the restore forces.
      */
     public SafetyOracle forkAt(long index) {
         SafetyOracle fork = new SafetyOracle(initialMembership, config);
@@ -137,10 +137,10 @@ public final class SafetyOracle {
     // --- server lifecycle ---
 
     /**
-     * Checks the state that a server found on startup. A new store has no obligations; the lost one still counts in the
-     * memberships that record it.
+     * Checks the state that a server recovered on startup. A new store is not bound by the votes and acknowledgements
+     * of the lost one, which still counts in the memberships that record its id.
      *
-     * @param hasLogChanged the whole log
+     * @param entries the whole log
      */
     public void onStart(NodeId id, StoredState stored, List<EntryRun> entries) {
         ServerView view = view(id);
@@ -266,7 +266,7 @@ public final class SafetyOracle {
         MembershipRules.requireLatest(view, core);
         MembershipRules.onAppended(view, ready, wasOrIsLeader);
         if (wasOrIsLeader
-                && view.elections.isPresent()) { // a view without a real core: scripted tests may promote any server
+                && view.elections.isPresent()) { // only with a real core: scripted tests may promote any server
             view.catchUp.onAppended(ready, this::view);
         }
         for (Notice notice : ready.notices()) {
@@ -321,11 +321,15 @@ public final class SafetyOracle {
     private void checkLogMatching(ServerView view, long index) {
         long term = view.log.termAt(index);
         if (!knownEntries.recordOrMatch(index, term, view.log.hashAt(index))) {
-            throw new Violation("S3", view.id + " has another log up to " + index + "/" + term + " than others");
+            throw new Violation(
+                    "S3", view.id + " has entry " + index + "/" + term + ", but its log differs from others that do");
         }
     }
 
-    /** Commit index, end of the log and term fit together (D6), and the core does not rely on what is not durable (D3). */
+    /**
+     * Checks that the applied, commit and last indexes are in order and that no entry is of a future term (D6). Also
+     * checks that the entries which the core considers durable are on disk (D3).
+     */
     private static void checkIndexes(ServerView view, long durableIndex, Ready ready) {
         boolean inOrder = view.applied <= ready.commitIndex()
                 && ready.commitIndex() <= ready.lastIndex()
@@ -355,7 +359,7 @@ public final class SafetyOracle {
         runningView(id, "is captured").snapshots.onCaptured();
     }
 
-    /** A snapshot of the state machine that was captured is durable and visible. */
+    /** Records that the snapshot of the last capture is durable and visible. */
     public void onSnapshotTaken(NodeId id, SnapshotInfo snapshot) {
         runningView(id, "takes a snapshot").snapshots.onTaken(snapshot);
     }
@@ -381,7 +385,9 @@ public final class SafetyOracle {
         view.commitIndex = Math.max(view.commitIndex, index);
     }
 
-    /** A durable state machine is about to commit what it has applied, which must be durable in the server's log (P1). */
+    /**
+     * A durable state machine is about to commit what it has applied, which must be durable in the server's log (P1).
+     */
     public void onTransaction(NodeId id) {
         ServerView view = runningView(id, "commits a transaction");
         if (view.applied > view.store().snapshotIndex()
@@ -404,12 +410,12 @@ public final class SafetyOracle {
         }
     }
 
-    /** The cluster runs with these limits instead of the standard ones. Call it before the first entry. */
+    /** Replaces the standard session limits. Must be called before the first entry. */
     public void limitSessions(SessionLimits limits) {
         sessions.limitTo(limits);
     }
 
-    /** A command, or an entry of a session, was applied. Entries that have no result are skipped. */
+    /** Checks an applied command or session entry. Entries without a result, such as no-ops, are not reported. */
     public void onApplied(NodeId id, EntryRun run, long index, byte[] result) {
         ServerView view = runningView(id, "applies something");
         if (index > view.commitIndex || index > committedLog.size()) {
@@ -434,7 +440,7 @@ public final class SafetyOracle {
         sessions.onApplied(run, index, result);
     }
 
-    /** Checks that the state which a message vouches for is on the sender's disk (D3). */
+    /** Checks that the state on which a message depends is on the sender's disk (D3). */
     public void onSent(Message message) {
         ServerView view = runningView(message.from(), "sends something");
         message.dispatch(new MessageChecks(view, view(message.to()), committedLog));

@@ -73,7 +73,7 @@ final class ServerView {
     boolean hasStarted;
     boolean keepsTombstone; // a new store inherits term and vote
     boolean isCorrupted; // its disk has lost an unknown amount of data
-    // the end of its durable log at startup, including entries lost to corruption
+    // the end of its durable log at startup, counting entries lost to corruption
     LogPosition promisedEnd = LogPosition.ZERO;
     boolean mayCampaign; // it has a vote, or had one before its last Ready
     long campaignedTerm; // the last term in which it campaigned as a voter
@@ -113,7 +113,7 @@ final class ServerView {
         return isUp && role == RaftRole.LEADER && term == inTerm;
     }
 
-    /** The membership in effect, which it has adopted. */
+    /** The membership in effect. */
     Electorate electorate() {
         return Objects.requireNonNull(electorate);
     }
@@ -124,7 +124,7 @@ final class ServerView {
         return electorate != null && electorate.membership() == membership;
     }
 
-    /** Whether the core's membership was already checked against the log, and neither has changed since. */
+    /** Whether the previous call had the same two objects, so that they need not be compared again. */
     @SuppressWarnings("ReferenceEquality") // others are compared again
     boolean isAlreadyChecked(Membership inCore, Membership inLog) {
         boolean same = checkedCoreMembership == inCore && checkedLogMembership == inLog;
@@ -177,7 +177,8 @@ final class ServerView {
         RaftConfig limits = config.get();
         long maxBytes = 2 * limits.logCacheBytes() + 2L * limits.maxBatchBytes() + OVERHEAD_BYTES;
         if (unwrittenBytes > maxBytes) {
-            throw new Violation("A3", id + " takes " + added + " while " + unwrittenBytes + " bytes wait for its disk");
+            throw new Violation(
+                    "A3", id + " appends " + added + " while " + unwrittenBytes + " bytes wait for its disk");
         }
     }
 
@@ -215,13 +216,13 @@ final class ServerView {
         return store;
     }
 
-    /** The store with this id, lost or not; the present one if the id is 0; null if there never was such a store. */
+    /** The current or lost store with this id, or null if there is none. Id 0 stands for the current store. */
     @Nullable
     StoreView storeWithId(long storeId) {
         return storeId == 0 || storeId == store.id ? store : lostStores.get(storeId);
     }
 
-    /** Records a restart with a new store, which has none of the previous store's obligations. */
+    /** Records a restart with a new store, which is not bound by the previous store's votes and acknowledgements. */
     void replaceStore(long storeId) {
         if (hasStarted) {
             lostStores.put(store.id, store);

@@ -21,12 +21,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of the session table (section 6.3) that shares no code with it, and recounts its limits at every entry. Each entry is checked
- * once, when the first server applies it; the others must return the same result.
+ * A model of the session table (section 6.3) that shares no code with it, and recomputes the use of its limits at every
+ * entry. Each entry is checked once, when the first server applies it; the others must return the same result.
  */
 final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
-    /** The library level from which results are reclaimed and sessions are bound to their history. */
+    /**
+     * The library's feature level from which idle sessions lose their results to make space, and a restore ends all
+     * sessions.
+     */
     private static final int RECLAIMING_LEVEL = 3;
 
     /** No simulated log reaches this index. */
@@ -53,7 +56,6 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         }
     }
 
-    /** A session that was opened. */
     private static final class Session {
         private final long expiryEntries;
         private final NavigableMap<Long, Execution> executions = new TreeMap<>();
@@ -90,7 +92,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         limits = smaller;
     }
 
-    /** Notes the level that a first entry proposes; no-ops are not reported when they are applied. */
+    /** Records the feature level in a log's first entry. This cannot wait, because applied no-ops are not reported. */
     void onAppended(EntryRun run) {
         if (run.firstIndex() == 1 && run.kind() == EntryKind.NO_OP) {
             firstLevels.put(run.term(), GroupStates.libraryLevel(run.payload(1)));
@@ -103,7 +105,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         }
     }
 
-    /** Takes over another history up to this index, as a restore does. The next entry is a forced membership. */
+    /** Copies another history up to this index, as a restore does. The next entry is a forced membership. */
     void copyPrefixOf(SessionRules other, long firstTerm, long last) {
         limits = other.limits;
         firstLevels.putAll(other.firstLevels);
@@ -152,7 +154,9 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         return new SessionAnswer.Opened(id);
     }
 
-    /** Any id is valid that no earlier history can have issued, at any level. */
+    /**
+     * Returns the id that the server issued. It may be any that is neither a log index nor used in an earlier history.
+     */
     private long requireUnusedId() {
         SessionAnswer answer = SessionAnswer.decode(actualAnswer);
         if (answer instanceof SessionAnswer.Opened opened
@@ -223,7 +227,10 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
                         idle -> idle.executions.replaceAll((sequence, execution) -> execution.withoutResult()));
     }
 
-    /** Whether all sessions together use at most that much. From level 3, the others give theirs up in order of use until they do. */
+    /**
+     * Whether the total usage of all sessions is within the limit. From level 3, it first reclaims from the other
+     * sessions, the least recently used first, until the total fits.
+     */
     private boolean fits(Session requester, ToLongFunction<Session> usage, long limit, Consumer<Session> reclaim) {
         long total = sessions.values().stream().mapToLong(usage).sum();
         for (Session session : sessions.values()) {
@@ -263,7 +270,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     private static String describe(SessionAnswer answer) {
         return answer instanceof SessionAnswer.Executed executed
-                ? "what " + executed.index() + (executed.repeated() ? " came to" : " comes to")
+                ? (executed.repeated() ? "the stored result of entry " : "a new result at ") + executed.index()
                 : answer.toString();
     }
 }

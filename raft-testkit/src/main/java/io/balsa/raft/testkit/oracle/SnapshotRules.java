@@ -30,14 +30,14 @@ final class SnapshotRules {
         capturedIndex = Optional.empty();
     }
 
-    /** The state machine is captured as it is now. */
+    /** Records the applied index at a capture of the state machine. */
     void onCaptured() {
         capturedIndex = Optional.of(view.applied);
     }
 
     /**
-     * A snapshot that the server took is durable. The label must be what the state machine had applied when it was
-     * captured (S5).
+     * Checks a local snapshot that has become durable. Its index must match what the state machine had applied when it
+     * was captured (S5).
      */
     void onTaken(SnapshotInfo snapshot) {
         committedLog.requireSnapshot(snapshot, "a snapshot that " + view.id + " has taken");

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the state that a server finds on restart: everything that was durable, followed by a prefix of the writes in
- * progress. If the newest snapshot conflicts with that log, only the snapshot remains. A new store is empty, or holds
- * the snapshot from which it was created.
+ * Checks the state that a server recovers on restart: everything that was durable, followed by a prefix of the writes
+ * in progress. If the newest snapshot conflicts with that log, only the snapshot remains. A new store is empty, or
+ * holds the snapshot from which it was created.
  *
- * <p>After corruption the server may find less, a prefix of the log or only a snapshot, provided that it knows where
+ * <p>After corruption the server may recover only a prefix of the log or only a snapshot, provided that it knows where
  * its log used to end.
  */
 final class StartRules {
@@ -83,7 +83,7 @@ final class StartRules {
                     "D6", view.id + " restarts in " + state + " with an entry of term " + recoveredLog.lastTerm());
         }
         if (!recoveredLog.hasCommitted(snapshotIndex())) {
-            throw new Violation("D6", view.id + " restarts with a log that is not that of " + snapshot);
+            throw new Violation("D6", view.id + " restarts with a log that conflicts with " + snapshot);
         }
         view.writes.clear();
         view.store().onReopened(state, recoveredLog, snapshot);
@@ -205,8 +205,9 @@ final class StartRules {
     }
 
     /**
-     * Whether the recovered log is an older version of this one: entries before the corruption may have been
-     * overwritten by records after it. The server did once hold that log, and a leader will overwrite it again.
+     * Whether the recovered log is an older version of this one, and its promised end covers the loss. Corruption may
+     * destroy the records that overwrote some entries, so that those reappear. That is safe: the server once held that
+     * log, and a leader will overwrite it again.
      */
     private boolean matchesOlderVersion(LogMirror earlierLog) {
         boolean logIsEmpty = recoveredLog.last() == snapshotIndex() && base.index() == snapshotIndex();

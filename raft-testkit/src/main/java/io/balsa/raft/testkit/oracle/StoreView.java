@@ -39,7 +39,7 @@ final class StoreView {
     private final List<LogMirror> logsBeforeCorruption = new ArrayList<>();
     private boolean underRepair;
 
-    /** An empty store of a server that knows this membership. */
+    /** Creates an empty store with this initial membership. */
     StoreView(NodeId server, long id, CommittedLog committedLog, MembershipRows.Row initial) {
         this.server = server;
         this.id = id;
@@ -99,7 +99,10 @@ final class StoreView {
                         && logsBeforeCorruption.stream().anyMatch(log -> log.has(index, hash)));
     }
 
-    /** Whether the entry was written, even if a snapshot that has not been reported yet replaces it. */
+    /**
+     * Whether the store holds the entry, or its log does although a snapshot that the core has not seen yet replaces
+     * that log.
+     */
     boolean isWritten(long index, long hash) {
         return holds(index, hash) || log.has(index, hash);
     }
@@ -126,13 +129,16 @@ final class StoreView {
         return underRepair;
     }
 
-    /** The position that the store must report as its current or former end, if it is opened with this log. */
+    /** The promised end that the store must report if it is opened with this log. */
     LogPosition promisedEndWith(LogMirror recoveredLog) {
         LogPosition currentEnd = recoveredLog.position();
         return currentEnd.isAtLeastAsUpToDateAs(promisedEnd) ? currentEnd : promisedEnd;
     }
 
-    /** The server ends a repair of unknown extent. The oracle knows the extent, and the durable log must reach it. */
+    /**
+     * Checks the end of a repair in which the server did not know how much it had lost. The oracle knows, and the
+     * durable log must be as up-to-date as before the loss.
+     */
     void finishRepair() {
         LogPosition last = new LogPosition(last(), lastTerm());
         for (LogMirror before : logsBeforeCorruption) {
@@ -168,7 +174,7 @@ final class StoreView {
 
     // --- writes ---
 
-    /** Term and vote are durable. */
+    /** Records a durable term and vote. */
     void write(HardState next) {
         if (next.currentTerm() < state.currentTerm()) {
             throw new Violation("D1", server + " goes back from " + state + " to " + next + " on its disk");
@@ -185,7 +191,8 @@ final class StoreView {
     }
 
     /**
-     * Records durable entries. A later leader has overruled those that they replace, so their acknowledgements lapse.
+     * Records durable entries. Acknowledgements of the entries that they replace no longer count, because a later
+     * leader has overwritten those.
      */
     void write(EntryRun run, long[] hashes) {
         log.append(run, hashes);
@@ -210,7 +217,7 @@ final class StoreView {
         }
     }
 
-    /** A snapshot is durable. */
+    /** Records a durable snapshot. */
     void publish(SnapshotInfo published) {
         if (published.index() > snapshotIndex()) {
             snapshot = Optional.of(published);

@@ -16,19 +16,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks leadership transfers (section 3.10, ADR 103). A leader refuses commands for a transfer only after its target
- * has replied that it can serve, gives up if that takes an election timeout, and accepts no commands once it has asked
- * the target (L2). It asks a voter that has all of its log (L4), and from then on it has no lease in this term (R3).
+ * Checks leadership transfers (section 3.10, ADR 103).
+ *
+ * <p>The leader keeps accepting commands until the target has replied that it is ready, and gives up if that takes an
+ * election timeout. It accepts no commands after sending TimeoutNow (L2). The target must be a voter with the leader's
+ * whole log (L4). After TimeoutNow, the leader holds no lease for the rest of the term (R3).
  */
 final class TransferRules {
 
-    /** A request that has not ended, and what has happened since it was made. */
+    /** The progress of a pending transfer request. */
     private static final class Pending {
         private final Optional<NodeId> target;
         private final long nanos;
-        private boolean isTargetReady; // the target, or any follower if none is named, has replied as able to serve
-        private boolean mayAcceptCommands; // a follower was reported gone or unable
-        private boolean hasSentTimeoutNow; // before the last Ready
+        private boolean isTargetReady; // or any follower, if the request names no target
+        private boolean mayAcceptCommands; // a follower was reported gone or unable to serve
+        private boolean hasSentTimeoutNow; // in an earlier Ready
 
         Pending(Optional<NodeId> target, long nanos) {
             this.target = target;
@@ -119,7 +121,9 @@ final class TransferRules {
         }
     }
 
-    /** A failed transfer may be followed by a new search, during which commands are accepted again. */
+    /**
+     * Checks whether commands are accepted. They may be again after a target failed, while the leader seeks another.
+     */
     private void checkPending(Pending pending, Ready ready, boolean hasRefusedCommands) {
         boolean isVoter = view.electorate().membership().voters().contains(view.id);
         boolean overdue = nowNanos - pending.nanos >= timeoutNanos;
@@ -143,8 +147,8 @@ final class TransferRules {
     }
 
     /**
-     * Excludes the entries that may be appended after TimeoutNow: the end of a joint phase, or a later leader's
-     * entries.
+     * The last index that the target must have. It excludes the entries that the same Ready may append after
+     * TimeoutNow: the end of a joint phase, or a later leader's entries.
      */
     private long endOfCommands(long term, long lastBefore) {
         long index = view.log.last();

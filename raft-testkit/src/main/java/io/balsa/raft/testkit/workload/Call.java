@@ -6,10 +6,10 @@ import io.balsa.raft.testkit.Draws;
 import java.util.function.LongSupplier;
 
 /**
- * One step of a client.
+ * The context of one client operation.
  *
  * @param client the client's number, from 1
- * @param number the number of the step
+ * @param number the operation's number
  * @param draws the source of its random choices
  * @param node the node that it calls
  * @param machine that node's state machine; may be read only on the node's apply thread

@@ -78,7 +78,10 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         return check(command, Reply.of(machine, command));
     }
 
-    /** Other state machines are checked command by command, which attributes a failure to the right one. */
+    /**
+     * Passes a batch on whole only to a {@link BatchStateMachine}. Any other is checked command by command, so that a
+     * failure is attributed to the right command.
+     */
     @Override
     public List<byte[]> applyAll(List<Command> commands) {
         if (!(machine instanceof BatchStateMachine batching)) {

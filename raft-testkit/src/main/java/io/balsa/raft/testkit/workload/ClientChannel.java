@@ -51,14 +51,14 @@ final class ClientChannel implements SessionChannel {
     private RaftNode node;
     private boolean ended;
 
-    /** Connects to the server of this step. */
+    /** Connects to the node of this call. */
     ClientChannel(Ledger ledger, Call call) {
         this.ledger = ledger;
         clock = call.clock();
         node = call.node();
     }
 
-    /** Switches to the server of this step. */
+    /** Switches to the node of this call. */
     void moveTo(Call call) {
         node = call.node();
     }

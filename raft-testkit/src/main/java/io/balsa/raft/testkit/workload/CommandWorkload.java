@@ -132,7 +132,10 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** Compares the state itself and throws on a difference, so all returned values are equal. */
+    /**
+     * Compares the state with that of the previous call, and throws if they differ at the same index. Returns a
+     * constant, because the caller has nothing left to compare.
+     */
     @Override
     public Object stateOf(StateMachine machine) {
         CheckedMachine<M> checked = checked(machine);
@@ -157,7 +160,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    @SuppressWarnings("unchecked") // made above
+    @SuppressWarnings("unchecked") // machine(int) created it
     private CheckedMachine<M> checked(StateMachine machine) {
         return (CheckedMachine<M>) machine;
     }
@@ -336,7 +339,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     /**
-     * Closes the state machines of the run. Not earlier, because a state that is compared at the end may be a view of one.
+     * Closes the state machines of the run. They stay open until its end, because a state that is compared then may be
+     * a view of one.
      *
      * @return the first failure to close
      */

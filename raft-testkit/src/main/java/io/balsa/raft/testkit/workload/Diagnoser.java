@@ -42,7 +42,7 @@ final class Diagnoser<M extends StateMachine> {
                 .withCause(reply.cause());
     }
 
-    /** Two new state machines disagree, or a restored one disagrees with new ones. */
+    /** Reports the first difference that a replay found. */
     private UserFault divergence(Difference found, String suffix) {
         History.Entry entry = found.entry().orElseThrow();
         Kind resultKind = entry.restored() ? Kind.SNAPSHOT : Kind.DIVERGENCE;

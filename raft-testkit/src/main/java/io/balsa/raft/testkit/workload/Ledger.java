@@ -84,7 +84,10 @@ public final class Ledger {
         }
     }
 
-    /** {@link #check} as a future's handler. Unlike {@code whenComplete}, that builds no second exception for each failure. */
+    /**
+     * Wraps a future's handler in {@link #check}. It is meant for {@code handle}, which is cheaper than
+     * {@code whenComplete}, because that creates a second exception for each failure.
+     */
     <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> handler) {
         return (result, failure) -> {
             check(() -> handler.accept(result, failure));
@@ -180,7 +183,7 @@ public final class Ledger {
         highestSeen = Math.max(highestSeen, done.index());
     }
 
-    /** A linearizable read has returned what the state machine held after it had applied everything up to an index. */
+    /** Checks a linearizable read that saw the state at this index. */
     public void onRead(long minIndex, long index) {
         outcomes.count(OutcomeCounts.Kind.READ);
         trace.accept(() -> "a read sees the state at " + index);
@@ -221,7 +224,7 @@ public final class Ledger {
         return cause instanceof RaftException exception ? Optional.of(exception) : Optional.empty();
     }
 
-    /** At the end of a run: nothing that was refused has taken effect, and nothing was lost or applied twice (R5, R6). */
+    /** Checks at the end of a run that no refused command took effect, and none was lost or applied twice (R5, R6). */
     public void finish() {
         tallies.forEach((command, tally) -> {
             if (tally.applied < tally.acknowledged || tally.applied > tally.acknowledged + tally.unresolved) {

@@ -72,7 +72,7 @@ final class RegisterHistory {
         byId.put(id, equal);
     }
 
-    /** The first state machine has applied this command. */
+    /** Records the first application of this command on any server. */
     void applied(Command command, RegisterModel.Output output, long nowNanos) {
         EqualCommands equal = byBytes.get(ByteBuffer.wrap(command.data()));
         if (equal == null) {

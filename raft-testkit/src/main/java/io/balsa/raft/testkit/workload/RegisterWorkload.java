@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that write, swap, delete and read a few registers. No value is ever written twice. */
+/** Clients that put, delete, compare-and-set and read a few registers. No value is ever written twice. */
 public final class RegisterWorkload implements Workload {
 
     /** A register that these clients never use, and the history leaves out. */
@@ -63,7 +63,8 @@ public final class RegisterWorkload implements Workload {
     private final SessionWatch sessions = new SessionWatch();
     private final Map<Integer, SessionClient> sessionClients = new TreeMap<>(); // by client
     private final Map<Integer, FailedRead> failedReads = new TreeMap<>(); // by client: the read to retry
-    private final Map<String, String> lastSeen = new TreeMap<>(); // by client and key: what a swap expects
+    private final Map<String, String> lastSeen =
+            new TreeMap<>(); // by client and key: the value that a compare-and-set expects
     private final Map<Integer, Long> lastWritten = new TreeMap<>(); // by client: the index of its last command
 
     /** Creates the workload for this plan, with all registers empty. */
@@ -105,7 +106,10 @@ public final class RegisterWorkload implements Workload {
         written.computeIfAbsent(key, absent -> new ArrayList<>()).add(new Written(command.index(), registers.get(key)));
     }
 
-    /** No value is written twice: if it is there now, the compare-and-set has put it there. */
+    /**
+     * The output of a command that was just applied. No value is written twice, so a compare-and-set succeeded exactly
+     * if its value is there now.
+     */
     private static RegisterModel.Output outputOf(Registers registers, Command command) {
         boolean cas = command.data()[0] == 'c';
         return cas
@@ -120,7 +124,7 @@ public final class RegisterWorkload implements Workload {
         return registersOf(machine).machine().state();
     }
 
-    @SuppressWarnings("unchecked") // made above
+    @SuppressWarnings("unchecked") // machine(int) created it
     private static WatchedMachine<Registers> registersOf(StateMachine machine) {
         return (WatchedMachine<Registers>) machine;
     }
@@ -181,7 +185,7 @@ public final class RegisterWorkload implements Workload {
         write(
                 call,
                 draws,
-                (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1)); // more than a snapshot covers, at times
+                (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1)); // sometimes exceeds the snapshot interval
     }
 
     @Override
@@ -251,7 +255,7 @@ public final class RegisterWorkload implements Workload {
 
             @Override
             public void onUnresolved(PendingCommand pending, Throwable failure) {
-                onFailed(pending, failure); // this outcome stands unless the client learns more
+                onFailed(pending, failure); // recorded as unknown; a retry may still resolve it
             }
         };
     }
@@ -300,7 +304,7 @@ public final class RegisterWorkload implements Workload {
         }));
     }
 
-    /** Reads a register with a query that returns what it saw, or throws it. */
+    /** Reads a register. Some queries throw the value in an exception instead of returning it. */
     private CompletableFuture<Seen> query(Call call, ReadPolicy policy, long minIndex, String key) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         Supplier<Seen> observe = () -> new Seen(machine.machine().get(key), machine.lastIndex());

@@ -16,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state machine of simulated clusters: registers with names. A command is text: {@code put KEY VALUE}, {@code delete
- * KEY} or {@code cas KEY EXPECTED VALUE}, where an expected {@code -} means that there is no value.
+ * The state machine of simulated clusters: a set of named registers. A command is text: {@code put KEY VALUE},
+ * {@code delete KEY} or {@code cas KEY EXPECTED VALUE}, where an expected {@code -} means that there is no value.
  */
 final class Registers implements StateMachine {
 

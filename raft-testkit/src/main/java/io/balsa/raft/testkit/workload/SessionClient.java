@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that uses one session after another. It retries unanswered commands in later steps, at whichever server the
- * step targets, and sometimes while the first attempt is still pending. It may also crash and resume as a new process
+ * A client that uses one session after another. It retries unanswered commands in later calls, on whichever node the
+ * call names, and sometimes while the first attempt is still pending. It may also crash and resume as a new process
  * from its saved state. Requests that completed long ago are sometimes delivered again.
  */
 final class SessionClient {
@@ -39,7 +39,7 @@ final class SessionClient {
         void onUnresolved(PendingCommand pending, Throwable failure);
     }
 
-    /** A session as one process holds it. */
+    /** An open session, its channel, and its unresolved commands by sequence number. */
     private record OpenSession(RaftSession session, ClientChannel channel, SortedMap<Long, PendingCommand> unresolved) {
 
         PendingCommand pending(long sequence) {
@@ -67,9 +67,9 @@ final class SessionClient {
     }
 
     /**
-     * Offers a step to the session, which may use it for its own housekeeping.
+     * May use this call to open, keep alive or close the session, or to retry a command.
      *
-     * @return whether the step was used
+     * @return whether the call was used, so that the client must not start another operation with it
      */
     boolean maintain(Call call) {
         Draws draws = call.draws();
@@ -150,7 +150,7 @@ final class SessionClient {
         return true;
     }
 
-    /** An unanswered request is retried in a later step. */
+    /** Retries failures at once, except for abandoned requests, which a later call retries. */
     private static SessionRetry immediateRetries(int attempts) {
         SessionRetry retry = SessionRetry.times(attempts);
         return (channel, attemptsMade, failure) -> failure instanceof ClientChannel.RequestAbandoned

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Records the results of a state machine. It splits batches, because the listener needs the state after each command. */
+/**
+ * Records the results of a state machine. It splits batches, because the listener needs the state after each command.
+ */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
     /** Notified the first time that any state machine applies a command. */

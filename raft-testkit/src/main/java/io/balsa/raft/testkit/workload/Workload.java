@@ -11,7 +11,7 @@ public interface Workload {
     /** Performs one client operation. */
     void operate(Call call);
 
-    /** Sends many operations without waiting. They may never get beyond this server. */
+    /** Sends many commands without waiting for their results. This server may never manage to replicate them. */
     void flood(Call call);
 
     /** Abandons pending requests, since a session may still be waiting for a server that it no longer uses. */

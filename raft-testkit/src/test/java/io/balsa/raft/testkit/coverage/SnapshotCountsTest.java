@@ -108,7 +108,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("chunks of the current leader that arrive behind what the follower acknowledged to it")
+    @DisplayName("chunks of the current leader whose snapshot ends before the follower's acknowledged entries")
     void behindTheTail() {
         RaftCore core = cluster.core(3, 2, 8);
         cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));

@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 
 /**
  * Runs one seed with the classes of this class's loader. This is the only place that starts a simulation for a mutant.
- * A negative number stands for that seed of the multi-group hosts.
+ * A negative seed selects the multi-group simulation, which runs with its absolute value.
  */
 public final class ClusterTrial implements LongFunction<String> {
 
@@ -27,8 +27,7 @@ public final class ClusterTrial implements LongFunction<String> {
     }
 
     /**
-     * Any escaped failure that is not another invariant's violation counts as A1: no exception escapes, no assertion
-     * fails.
+     * Formats a failure. Any exception or failed assertion that is not a {@link Violation} counts as a violation of A1.
      */
     private static String verdict(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

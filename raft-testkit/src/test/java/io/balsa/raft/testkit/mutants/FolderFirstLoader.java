@@ -46,7 +46,7 @@ public final class FolderFirstLoader extends URLClassLoader {
             return (LongFunction<String>)
                     loadClass(kind.getName()).getDeclaredConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(kind + " cannot be made of a mutant's classes", e);
+            throw new IllegalStateException(kind + " cannot be instantiated with a mutant's classes", e);
         }
     }
 

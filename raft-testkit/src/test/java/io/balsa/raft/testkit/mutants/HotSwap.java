@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Java agent that puts a mutant's method bodies into the running worker. All other classes keep their compiled code, whereas a
- * new class loader has to warm up again for each mutant.
+ * A Java agent that puts a mutant's method bodies into the running worker. All other classes keep their compiled code,
+ * whereas a new class loader has to warm up again for each mutant.
  */
 public final class HotSwap {
 

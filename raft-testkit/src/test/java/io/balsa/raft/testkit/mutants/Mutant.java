@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  *   # reference: the system that shipped it
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
- *   # shows: the situation in which it shows
+ *   # shows: the situation that exposes it
  *   # needs: optional; a Fault, ActionKind or Trait without which a seed is not worth running, or HOSTS for multi-group runs
  * </pre>
  *
- * @param name number and short name; the numbers below 60 are those of the project's list of bugs that others have had
+ * @param name its number and short name; numbers below 60 are bugs that other implementations have had
  */
 record Mutant(String name, Map<String, String> header, Patch patch) {
 
@@ -64,7 +64,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
             throw new IllegalArgumentException(name + " must begin with all of " + HEADER + ", not " + header.keySet());
         }
         if (!List.of("safety", "liveness").contains(header.get("kind"))) {
-            throw new IllegalArgumentException(name + " is of no kind: " + header.get("kind"));
+            throw new IllegalArgumentException(name + " has an unknown kind: " + header.get("kind"));
         }
         try {
             return new Mutant(name, header, Patch.of(lines.subList(at, lines.size())));
@@ -73,7 +73,10 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
         }
     }
 
-    /** Whether one of these comma-separated numbers, like {@code 44} or {@code 44b}, means this mutant; all if empty. */
+    /**
+     * Whether this comma-separated list of numbers, like {@code 44} or {@code 44b}, selects this mutant. An empty list
+     * selects all.
+     */
     boolean isSelectedBy(String numbers) {
         String number = name.substring(0, name.indexOf('-'));
         return numbers.isBlank()
@@ -104,7 +107,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
         if (isLongWithFewFaults
                 && !header("breaks").contains("L4")
                 && !header("breaks").contains("L6")) {
-            return false; // costs several other seeds, for the sake of those two invariants
+            return false; // such a run takes as long as several others, and only L4 and L6 need it
         }
         String needs = header("needs");
         if (needs.isEmpty()) {

@@ -25,11 +25,11 @@ final class MutantBuild {
     private final Path target;
     private final String classPath;
 
-    /** For the sources of the project at {@code root}; works in {@code target}. */
+    /** Builds from the project at {@code root} into {@code target}. */
     MutantBuild(Path root, Path target) throws IOException {
         project = new Sources(root);
         this.target = target;
-        // This module cannot depend on raft-remote, so a mutant of that needs it built beforehand.
+        // This module cannot depend on raft-remote, so that module must be built before its mutants.
         classPath =
                 System.getProperty("java.class.path") + File.pathSeparator + root.resolve("raft-remote/target/classes");
     }

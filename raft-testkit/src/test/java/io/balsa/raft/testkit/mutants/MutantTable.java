@@ -10,13 +10,16 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Refreshes the recorded seeds in {@code killers.csv} and the table in {@code raft-testkit/src/test/mutants/README.md}. Profile {@code mutants}. */
+/**
+ * Refreshes the recorded seeds in {@code killers.csv} and the table in {@code raft-testkit/src/test/mutants/README.md}.
+ * Profile {@code mutants}.
+ */
 @DisplayName("The mutants")
 class MutantTable {
 
     private static final String ONLY = System.getProperty("mutants.only", "");
 
-    /** Instead of numbers: the mutants without a recorded seed. */
+    /** The value of {@code mutants.only} that selects the mutants without a recorded seed. */
     private static final String OPEN = "open";
 
     @Test
@@ -43,7 +46,7 @@ class MutantTable {
         assertThat(survivors).as("mutants that survive").isEmpty();
     }
 
-    /** After each kill, so that an interrupted refresh keeps what it found. */
+    /** Saves after each kill, so that an interrupted refresh keeps its results. */
     private static synchronized void save(Killers killers, Mutant mutant, Search.Kill kill, List<Mutant> mutants) {
         killers.put(mutant, new Killers.Killer(Optional.of(kill.seed()), kill.invariant()));
         try {

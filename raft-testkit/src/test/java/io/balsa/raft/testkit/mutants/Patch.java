@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * A unified diff, applied to Java tokens. Line numbers, comments, whitespace, imports and the package of a class do not
- * matter; {@link Edit} says what does.
+ * matter. {@link Edit} describes how a change is located.
  */
 final class Patch {
 
@@ -116,7 +116,10 @@ final class Patch {
         return patched.append(source.substring(copied)).toString();
     }
 
-    /** Imports on demand, because those never clash with the file's own imports or its package. */
+    /**
+     * Wildcard imports for the added code. Unlike single-type imports, they never clash with the file's own imports or
+     * its package.
+     */
     private String imports(List<Edit> edits, Sources sources) {
         Set<String> imports = new TreeSet<>(jdkImports);
         edits.stream()

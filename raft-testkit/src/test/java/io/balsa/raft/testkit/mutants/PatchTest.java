@@ -57,7 +57,7 @@ class PatchTest {
         "String text = \"{ count(); return n > 0; }\";, 0 places",
         "boolean a() { count(); return n > 0; } boolean b() { count(); return n > 0; }, 2 places"
     })
-    @DisplayName("is refused where its code is gone or its place is ambiguous")
+    @DisplayName("is refused if its code is missing or matches in several places")
     void refusesToGuess(String body, String message) throws IOException {
         write("old", "Gate", body);
 

@@ -17,7 +17,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Looks for a seed that kills a mutant, in a {@link MutantWorker}, which is replaced when it hangs. For one thread. */
+/**
+ * Searches for a seed that kills a mutant. The seeds run in a {@link MutantWorker}, which is replaced when it hangs.
+ * Not thread-safe.
+ */
 final class Search implements Closeable {
 
     /**
@@ -37,7 +40,7 @@ final class Search implements Closeable {
     /** Reported instead of an invariant if a run does not end within {@link #SEED_TIMEOUT_SECONDS}. */
     static final String HUNG = "hung";
 
-    /** How long a seed may take before it counts as hung; a healthy one takes about one. */
+    /** How long a seed may take before it counts as hung. A normal run takes about a second. */
     static final int SEED_TIMEOUT_SECONDS = Integer.getInteger("mutants.hung", 60);
 
     private static final String END = "";
@@ -64,7 +67,7 @@ final class Search implements Closeable {
                 String reply = replies.poll(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (reply == null || reply.equals(END)) {
                     close();
-                    if (reply != null) { // a mutant's own errors are caught, so this is no kill
+                    if (reply != null) { // a mutant's own errors are caught, so a dead worker does not count as a kill
                         throw new IllegalStateException(
                                 "the worker died at seed " + seed + " of " + classes + "; see " + errors);
                     }
@@ -102,7 +105,7 @@ final class Search implements Closeable {
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                 .start();
         LinkedBlockingQueue<String> newReplies = new LinkedBlockingQueue<>();
-        Thread reader = new Thread(() -> read(started, newReplies), "answers of a worker");
+        Thread reader = new Thread(() -> read(started, newReplies), "mutant-worker-reader");
         reader.setDaemon(true);
         reader.start();
         replies = newReplies;

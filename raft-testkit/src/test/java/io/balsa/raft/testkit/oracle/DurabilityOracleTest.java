@@ -114,7 +114,7 @@ class DurabilityOracleTest {
         }
 
         @Test
-        @DisplayName("reject any binding reply in a term that is not on disk")
+        @DisplayName("reject a vote or append reply in a term that is not on disk")
         void term() {
             cluster.step(N3).votes(2, N1).unsynced();
 

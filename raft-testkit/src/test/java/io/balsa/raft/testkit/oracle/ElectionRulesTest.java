@@ -93,7 +93,7 @@ class ElectionRulesTest {
                 later.advanceTime(1);
             });
             RealServer same = new RealServer(LEASES, CoreOptions.DEFAULT);
-            same.receive(new HeartbeatReply(1, OTHER, SELF, 1)); // so it is in that term
+            same.receive(new HeartbeatReply(1, OTHER, SELF, 1)); // moves it to term 1
             assertViolates("R3", () -> {
                 same.receive(REQUEST);
                 same.advanceTime(1);
@@ -127,7 +127,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("accept consent to an election because the leader is gone")
+        @DisplayName("accept a pre-vote granted because the leader is gone")
         void ofTheLeader() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
@@ -137,7 +137,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("reject consent because another server is gone (L4)")
+        @DisplayName("reject a pre-vote granted because another server is gone (L4)")
         void ofAnother() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(THIRD));
@@ -147,7 +147,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("reject consent after renewed contact with the leader (L4)")
+        @DisplayName("reject a pre-vote granted after renewed contact with the leader (L4)")
         void heardAgain() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
@@ -158,7 +158,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("reject consent while bound by the leader's lease (L4)")
+        @DisplayName("reject a pre-vote granted while bound by the leader's lease (L4)")
         void bound() {
             RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));

@@ -358,7 +358,7 @@ class MembershipOracleTest {
             cluster.step(N1)
                     .commits(2)
                     .appends(membershipEntry(3, 1, FOUR))
-                    .unsynced(); // of four, two would be too few
+                    .unsynced(); // two of four would be no quorum
             cluster.oracle.fullCheck();
             assertThat(cluster.oracle.committed()).isEqualTo(2);
         }

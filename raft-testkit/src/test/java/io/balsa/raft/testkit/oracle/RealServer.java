@@ -119,7 +119,7 @@ final class RealServer {
         }
     }
 
-    /** It wins its election with the vote of the second server, and commits its no-op with it. */
+    /** Wins an election with the vote of the second server, and commits the no-op on that server. */
     void becomeLeader() {
         while (core.role() != RaftRole.PRE_CANDIDATE) {
             advanceToDeadline();

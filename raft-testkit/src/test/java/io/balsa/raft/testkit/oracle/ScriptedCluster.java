@@ -36,7 +36,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Scripted servers whose actions, right or wrong, are shown to an oracle. They begin started, with empty disks. */
+/** Scripted servers whose actions, right or wrong, are reported to an oracle. They begin running, with empty disks. */
 final class ScriptedCluster {
 
     static final NodeId N1 = NodeId.of(1);
@@ -79,7 +79,7 @@ final class ScriptedCluster {
         initialMembership.members().keySet().forEach(id -> starts(id, HardState.INITIAL));
     }
 
-    /** Servers from 1 on, the last of which are learners. */
+    /** Creates servers numbered from 1: first the voters, then the learners. */
     static ScriptedCluster of(int voters, int learners) {
         Membership initialMembership = membership(voters, learners);
         return new ScriptedCluster(initialMembership, new SafetyOracle(initialMembership));
@@ -130,7 +130,6 @@ final class ScriptedCluster {
         return new Membership(members, membership.voters(), membership.outgoingVoters(), membership.learners());
     }
 
-    /** A membership at this index. */
     static EntryRun membershipEntry(long index, long term, Membership membership) {
         return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }

@@ -75,7 +75,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject a command beyond the shared limit that runs below level 3")
+    @DisplayName("reject executing a command beyond the limit of all sessions, below level 3")
     void reclaimsTooEarly() {
         fill();
 
@@ -83,7 +83,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject a command beyond the shared limit that is refused at level 3")
+    @DisplayName("reject refusing a command at level 3 instead of reclaiming other sessions' results")
     void doesNotReclaim() {
         fill();
         activateLevelThree(14);
@@ -200,7 +200,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject a session whose id is not that of its entry")
+    @DisplayName("reject a session whose id is not its entry's index")
     void anotherId() {
         assertViolates("R4", () -> applies(11, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(SESSION)));
     }

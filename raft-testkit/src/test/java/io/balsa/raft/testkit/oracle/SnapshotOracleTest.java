@@ -36,7 +36,10 @@ class SnapshotOracleTest {
     private final SnapshotInfo upTo2 = snapshot(2, 1, 0, cluster.initialMembership);
     private final SnapshotInfo upTo4 = snapshot(4, 1, 0, cluster.initialMembership);
 
-    /** Server 1 leads term 1; a no-op and three commands are committed, on servers 1 and 2; 3 has voted and has nothing. */
+    /**
+     * Server 1 leads term 1. A no-op and three commands are committed on servers 1 and 2. Server 3 has voted and has no
+     * entries.
+     */
     @BeforeEach
     void commit() {
         cluster.elect(N1, 1, N1, N2, N3);
@@ -101,7 +104,8 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("accept a timely capture followed by further applies, or by entries that are not commands")
+        @DisplayName(
+                "accept a capture at the snapshot's index followed by further applies, or by entries that are not commands")
         void allowsLate() {
             cluster.step(N1).appends(noOp(5, 1)).synced();
             cluster.replicate(noOp(5, 1), N2);

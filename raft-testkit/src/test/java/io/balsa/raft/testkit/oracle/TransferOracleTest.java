@@ -33,7 +33,7 @@ class TransferOracleTest {
 
     private final ScriptedCluster cluster = ScriptedCluster.of(3, 1);
 
-    /** Server 1 leads term 1, and entries 1 and 2 are on the disks of 1, 2 and 4, which is a learner, and committed. */
+    /** Server 1 leads term 1. Entries 1 and 2 are committed, and durable on servers 1 and 2 and on learner 4. */
     @BeforeEach
     void commit() {
         cluster.elect(N1, 1, N1, N2);
@@ -105,7 +105,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("accept commands accepted in the Ready that aborts the transfer, and afterwards")
+        @DisplayName("accept commands appended in the Ready that aborts the transfer, and afterwards")
         void allowsCommandsAfterwards() {
             requestTransfer();
             cluster.step(N1)

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Blocks that the disk cannot read, in both stores. */
+/** Tests unreadable disk blocks, with {@link FileStorage} and {@link SharedFileStorage}. */
 class BadBlockTest {
 
     private static final int BLOCK_BYTES = 4096;

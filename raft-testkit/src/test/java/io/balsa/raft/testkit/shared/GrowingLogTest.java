@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Segments that are large enough to grow while they are written, in both stores. */
+/**
+ * Tests segments that are large enough to grow while they are written, with {@link FileStorage} and
+ * {@link SharedFileStorage}.
+ */
 class GrowingLogTest {
     private static final int SEGMENT_BYTES = 2 << 20;
     private static final int LARGE = 1200; // entries, about 180 KiB

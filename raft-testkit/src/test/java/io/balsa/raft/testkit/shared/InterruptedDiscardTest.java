@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Discards a replica that was the only voter at its snapshots: just the log names the peer that can replace them. */
+/**
+ * Tests crashes while a replica discards its log and snapshots in order to rebuild from a peer. Its snapshots name it
+ * as the only voter, so only the log shows that such a peer exists.
+ */
 class InterruptedDiscardTest {
     private static final Membership ALONE = Membership.ofVoters(List.of(Member.of(1, "a")));
     private static final LogPosition LAST = new LogPosition(5, 1);

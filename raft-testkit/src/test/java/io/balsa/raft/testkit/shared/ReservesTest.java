@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What may use the space that both stores hold back on a full disk. */
+/**
+ * Tests which writes may use the space that {@link FileStorage} and {@link SharedFileStorage} reserve for a full disk.
+ */
 class ReservesTest {
 
     private static final int SEGMENT_BYTES = 64 << 10;
@@ -120,7 +122,7 @@ class ReservesTest {
         }
     }
 
-    /** Like the log thread, asks for space after each write. */
+    /** Appends and syncs, and then checks for free space, as the log thread does. */
     private void append() {
         storage.append(run(last + 1, 1, 5));
         last += 5;

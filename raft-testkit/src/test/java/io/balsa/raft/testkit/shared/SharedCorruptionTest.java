@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Corruption of a shared store costs no vote, is never silent, and affects as few groups as possible. */
+/** Tests that corruption of a shared store loses no vote, is never silent, and affects as few groups as possible. */
 class SharedCorruptionTest {
 
     private static final String FIRST = "wal-00000000.seg";
@@ -43,7 +43,7 @@ class SharedCorruptionTest {
     private SimulatedDisk disk;
     private int countdown = -1;
 
-    /** Groups 0, 1 and 2 take turns, and fill more than one segment. */
+    /** Appends to groups 0, 1 and 2 in turn, until they fill more than one segment. */
     private TestHost fill() {
         disk = new SimulatedDisk("disk", (operation, file) -> {
             if (countdown-- == 0) {

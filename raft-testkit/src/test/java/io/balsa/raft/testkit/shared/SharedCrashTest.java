@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Interrupts a workload with truncation, collection and deletion at each disk operation, and then its recovery. */
+/**
+ * Crashes a workload of appends, truncations, segment collection and deletions at each disk operation, and then crashes
+ * its recovery.
+ */
 class SharedCrashTest {
 
     private static final int GROUPS = 4;
@@ -118,7 +121,9 @@ class SharedCrashTest {
         void work(TestHost host) {
             Random random = new Random(seed / CRASHES.size());
             for (int step = 0; step < 70; step++) {
-                int id = step % 20 == 0 ? 0 : 1 + random.nextInt(GROUPS - 1); // group 0 is cold, so it gets moved
+                int id = step % 20 == 0
+                        ? 0
+                        : 1 + random.nextInt(GROUPS - 1); // group 0 rarely writes, so the collector copies its entries
                 if (!latest(id).stored) {
                     possibleStates.get(id).add(new Model(true, latest(id).term, List.of()));
                     host.open(id);
@@ -190,7 +195,7 @@ class SharedCrashTest {
             possibleStates.set(id, new ArrayList<>(List.of(latest(id))));
         }
 
-        /** Whatever a recovery returns becomes the only state that the next one may find. */
+        /** Checks the recovered state of each group. The next recovery must then return the same state. */
         void check(TestHost host) {
             host.storage.unfinishedDeletions().forEach(host.storage::finishDeletion);
             for (int id = 0; id < GROUPS; id++) {

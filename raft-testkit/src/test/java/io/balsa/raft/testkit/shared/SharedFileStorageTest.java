@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Costs, disk use, concurrency and directories of a shared store. */
+/** Tests the I/O cost, disk use, concurrency and directory handling of a shared store. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SharedFileStorageTest {
 

@@ -25,7 +25,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** An open shared store with small segments, and the steps that its tests have in common. */
+/** An open shared store with small segments, and helper methods for its tests. */
 final class TestHost implements AutoCloseable {
 
     static final int SEGMENT_BYTES = 4096;

@@ -15,12 +15,12 @@ class LedgerTest {
     @DisplayName("keeps an exception from a result check, which a future would swallow")
     void keepsExceptions() {
         ledger.check(() -> {
-            throw new IllegalStateException("not thought of");
+            throw new IllegalStateException("unexpected");
         });
 
         assertThat(ledger.violation())
                 .hasValueSatisfying(found ->
-                        assertThat(found).hasMessageStartingWith("A1: ").hasMessageContaining("not thought of"));
+                        assertThat(found).hasMessageStartingWith("A1: ").hasMessageContaining("unexpected"));
     }
 
     @Test
