@@ -85,11 +85,6 @@ public final class CoverageWatch {
         return coverage;
     }
 
-    /** The highest term that has had a leader: when it grows, leadership has changed. */
-    public long highestLeaderTerm() {
-        return elections.highestLeaderTerm();
-    }
-
     /** Whether an entry of an earlier term than the present leader's is on a majority and not known to be committed. */
     public boolean isFigure8Near() {
         long term = majorities.termAt(committedLog.last() + 1L);

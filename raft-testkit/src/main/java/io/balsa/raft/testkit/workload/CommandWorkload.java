@@ -170,7 +170,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     @Override
     public void operate(Call call) {
         if (call.draws().chance(0.02)) {
-            burst(call);
+            burst(call, 5 + call.draws().nextInt(20));
         }
         int choice = call.draws().nextInt(20);
         if (choice < 11) {
@@ -182,14 +182,11 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     @Override
     public void flood(Call call) {
-        for (int i = 40 + call.draws().nextInt(120); i > 0; i--) {
-            propose(call.withoutCompletion());
-        }
+        burst(call, 40 + call.draws().nextInt(120));
     }
 
     /** Proposes many commands at once without waiting for their results. */
-    private void burst(Call call) {
-        int size = 5 + call.draws().nextInt(20);
+    private void burst(Call call, int size) {
         for (int i = 0; i < size; i++) {
             propose(call.withoutCompletion());
         }

@@ -4,7 +4,6 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.testkit.oracle.Divergence;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ public final class Ledger {
      * Records a state machine's result for a command.
      *
      * @return whether this is the first state machine to apply it
-     * @throws Divergence if another one returned a different result
+     * @throws Violation if another one returned a different result
      */
     public boolean onApplied(int server, Command command, byte[] result) {
         Entry known = entry(command.index());
@@ -123,11 +122,11 @@ public final class Ledger {
             return true;
         }
         if (!known.result.equals(ByteBuffer.wrap(result))) {
-            throw new Divergence(
-                    command.index(),
-                    format.apply(command.data()),
-                    "server " + known.server + " returned " + ByteFormat.of(bytes(known.result)) + ", server " + server
-                            + " " + ByteFormat.of(result));
+            throw new Violation(
+                    "S5",
+                    "state machines diverge at index " + command.index() + ", command " + format.apply(command.data())
+                            + ": server " + known.server + " returned " + ByteFormat.of(bytes(known.result))
+                            + ", server " + server + " " + ByteFormat.of(result));
         }
         return false;
     }

@@ -28,11 +28,6 @@ final class Registers implements StateMachine {
     private final byte[] padding;
     private final Map<String, String> values = new TreeMap<>();
 
-    /** Creates empty registers. */
-    Registers() {
-        this(0);
-    }
-
     /** Creates empty registers whose snapshots include this many bytes of incompressible padding. */
     Registers(int paddingBytes) {
         padding = new byte[paddingBytes];

@@ -4,6 +4,8 @@ import static io.balsa.raft.cluster.RaftRole.FOLLOWER;
 import static io.balsa.raft.cluster.RaftRole.LEADER;
 import static io.balsa.raft.cluster.RaftRole.LEARNER;
 import static io.balsa.raft.testkit.coverage.WatchedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.members;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.membershipEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,15 +15,11 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.message.PreVote;
-import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
-import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -35,24 +33,6 @@ class MembershipCountsTest {
 
     private long count(Counter counter) {
         return cluster.count(counter);
-    }
-
-    private static Membership members(long[] voters, long[] outgoing, long[] learners) {
-        SortedMap<NodeId, Member> members = new TreeMap<>();
-        for (long[] ids : List.of(voters, outgoing, learners)) {
-            LongStream.of(ids).forEach(id -> members.put(NodeId.of(id), Member.of(id, "watched:" + id)));
-        }
-        return new Membership(members, ids(voters), ids(outgoing), ids(learners));
-    }
-
-    private static SortedSet<NodeId> ids(long... numbers) {
-        SortedSet<NodeId> ids = new TreeSet<>();
-        LongStream.of(numbers).forEach(number -> ids.add(NodeId.of(number)));
-        return ids;
-    }
-
-    private static EntryRun membershipEntry(long index, long term, Membership membership) {
-        return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }
 
     private void commits(long leader, long term, EntryRun run) {
@@ -69,7 +49,11 @@ class MembershipCountsTest {
         commits(1, 1, membershipEntry(3, 1, learner));
         SortedMap<NodeId, Member> withStoreIds = new TreeMap<>();
         learner.members().forEach((id, member) -> withStoreIds.put(id, member.withStore(id.value())));
-        commits(1, 1, membershipEntry(4, 1, new Membership(withStoreIds, learner.voters(), ids(), learner.learners())));
+        commits(
+                1,
+                1,
+                membershipEntry(
+                        4, 1, new Membership(withStoreIds, learner.voters(), new TreeSet<>(), learner.learners())));
 
         assertThat(count(Counter.SIMPLE_CHANGES)).isEqualTo(3);
         assertThat(count(Counter.LEARNERS_PROMOTED)).isEqualTo(1);

@@ -37,7 +37,7 @@ import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Scripted servers whose actions, right or wrong, are reported to an oracle. They begin running, with empty disks. */
-final class ScriptedCluster {
+public final class ScriptedCluster {
 
     static final NodeId N1 = NodeId.of(1);
     static final NodeId N2 = NodeId.of(2);
@@ -108,7 +108,7 @@ final class ScriptedCluster {
     }
 
     /** A membership of these voters, outgoing voters and learners. */
-    static Membership members(long[] voters, long[] outgoing, long[] learners) {
+    public static Membership members(long[] voters, long[] outgoing, long[] learners) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         for (long[] ids : List.of(voters, outgoing, learners)) {
             LongStream.of(ids).forEach(id -> members.put(NodeId.of(id), Member.of(id, "stage:" + id)));
@@ -130,7 +130,7 @@ final class ScriptedCluster {
         return new Membership(members, membership.voters(), membership.outgoingVoters(), membership.learners());
     }
 
-    static EntryRun membershipEntry(long index, long term, Membership membership) {
+    public static EntryRun membershipEntry(long index, long term, Membership membership) {
         return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }
 
