@@ -25,9 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("A bank")
 class SimulationExampleTest {
 
-    /**
-     * Accounts. A command is "deposit ACCOUNT AMOUNT" or "withdraw ACCOUNT AMOUNT"; the result is the balance, or "no".
-     */
+    /** Accounts. A command is "deposit ACCOUNT AMOUNT" or "withdraw ACCOUNT AMOUNT"; the result is the balance, or "no". */
     static final class Bank implements StateMachine {
 
         private final Map<String, Long> accounts = new TreeMap<>();

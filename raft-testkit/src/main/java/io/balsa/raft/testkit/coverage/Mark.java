@@ -114,10 +114,9 @@ public enum Mark {
     SENT_FORWARDED_RESULT,
     SENT_FORWARDED_FAILURE,
     SENT_HASH_REPORT,
-    /**
-     * The search for the first divergent entry sends this and the next two. Simulated state machines do not diverge.
-     */
+    /** Marks a {@code HashRequest}, which is sent only after state machines diverge. Simulated ones do not. */
     SENT_HASH_QUESTION(Reachability.OUT_OF_REACH),
+    /** Marks a {@code HashReply}. */
     SENT_HASH_ANSWER(Reachability.OUT_OF_REACH),
     SENT_STATE_DIVERGED(Reachability.OUT_OF_REACH),
 

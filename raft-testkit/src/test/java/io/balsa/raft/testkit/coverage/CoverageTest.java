@@ -95,10 +95,10 @@ class CoverageTest {
     @Test
     @DisplayName("has exactly one mark for each kind of input, notice, refusal, message, role and session answer")
     void marksEveryKind() {
+        // A mark's name is its printed label, so some marks keep the former names of their inputs and messages.
         List<String> kinds = new ArrayList<>();
         for (Class<?> input : Input.class.getPermittedSubclasses()) {
             if (input != Input.FromHost.class) { // host inputs have floors in HostCounter instead of marks
-                // A mark's name is its printed label, so three of them keep the inputs' former names.
                 String name = input.getSimpleName().replace("DiskSpace", "Room").replace("Chunk", "Piece");
                 kinds.add(mark("INPUT", name));
             }
@@ -107,8 +107,11 @@ class CoverageTest {
             kinds.add(mark("NOTICE", notice.getSimpleName()));
         }
         for (Class<?> message : messages()) {
-            kinds.add(mark("SENT", message.getSimpleName()));
-            kinds.add(mark("RECEIVED", message.getSimpleName()));
+            String name = message.getSimpleName()
+                    .replace("HashRequest", "HashQuestion")
+                    .replace("HashReply", "HashAnswer");
+            kinds.add(mark("SENT", name));
+            kinds.add(mark("RECEIVED", name));
         }
         Arrays.stream(Notice.Refusal.values()).forEach(refusal -> kinds.add("REFUSAL_" + refusal));
         Arrays.stream(ChangeRefusal.values()).forEach(refusal -> kinds.add("CHANGE_REFUSAL_" + refusal));
