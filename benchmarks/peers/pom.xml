@@ -11,11 +11,12 @@
 
   <artifactId>benchmark-peers</artifactId>
   <name>Balsa benchmark peers</name>
-  <description>The benchmarks with jgroups-raft and SOFAJRaft as subjects</description>
+  <description>The benchmarks with jgroups-raft, SOFAJRaft and Apache Ratis as subjects</description>
 
   <properties>
     <executable.name>peers</executable.name>
     <executable.main>io.balsa.raft.benchmarks.Benchmarks</executable.main>
+    <ratis.version>3.3.0</ratis.version>
     <!-- Programs, not libraries: nobody depends on them. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -45,6 +46,21 @@
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
       <version>1.1.4.Final</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-server</artifactId>
+      <version>${ratis.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-grpc</artifactId>
+      <version>${ratis.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-metrics-default</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
   </dependencies>
 

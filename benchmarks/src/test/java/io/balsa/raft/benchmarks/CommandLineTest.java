@@ -48,6 +48,7 @@ final class CommandLineTest {
                 "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
                 "groups --parts idle,failover --groups 1,10_000",
+                "groups --parts throughput --load callbacks --no-standalone",
                 "database --state-mib 512,5120",
                 "records --databases sqlite --sessions 0,16",
                 "restart --entries 1000000",
@@ -90,6 +91,8 @@ final class CommandLineTest {
                 "database --state-mib 0",
                 "groups --groups 0",
                 "groups --parts busy",
+                "groups --load open",
+                "remote --build old=missing.jar",
                 "nothing"
             })
     void nonsense(String line) {
@@ -100,6 +103,7 @@ final class CommandLineTest {
     @DisplayName("explains why a peer cannot run")
     @CsvSource({
         "cluster --subjects jgroups-raft, -Ppeers",
+        "cluster --subjects ratis, -Ppeers",
         "groups --sofa-jraft, -Ppeers",
         "groups --sofa-jraft --groups 1000, at most 100",
         "cluster --subjects sofa-jraft --sync-delay 1ms, cannot delay"

@@ -43,7 +43,7 @@ final class BuildOptions {
             paramLabel = "NAME=CLASSPATH",
             converter = Converter.class,
             showDefaultValue = Help.Visibility.NEVER,
-            description = "Also run each standalone Balsa subject on another build, as SUBJECT@NAME. Repeatable.")
+            description = "Also run each Balsa subject on another build, as SUBJECT@NAME. Repeatable.")
     private List<Build> builds = List.of();
 
     @Spec(Spec.Target.MIXEE)
@@ -55,13 +55,13 @@ final class BuildOptions {
         if (builds.stream().map(Build::name).distinct().count() < builds.size()) {
             throw new ParameterException(spec.commandLine(), "each --build needs a name of its own");
         }
-        if (!builds.isEmpty() && subjects.stream().noneMatch(Subject::isStandaloneBalsa)) {
+        if (!builds.isEmpty() && subjects.stream().noneMatch(Subject::isBalsa)) {
             throw new ParameterException(spec.commandLine(), "--build needs a subject such as balsa");
         }
         List<Contender> contenders = new ArrayList<>();
         for (Contender own : Contender.of(subjects)) {
             contenders.add(own);
-            if (own.subject().isStandaloneBalsa()) {
+            if (own.subject().isBalsa()) {
                 for (Build build : builds) {
                     contenders.add(new Contender(
                             own.label() + "@" + build.name(), own.subject(), Optional.of(build.classPath())));

@@ -1,18 +1,19 @@
 package io.balsa.raft.benchmarks.cluster;
 
 import io.balsa.raft.benchmarks.node.Conversation;
-import io.balsa.raft.benchmarks.node.Counters;
 import io.balsa.raft.benchmarks.node.Memory;
-import io.balsa.raft.benchmarks.node.NodeProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The parent's handle on a process under test. Not thread-safe. */
@@ -21,38 +22,45 @@ final class ChildProcess implements AutoCloseable {
     private static final long QUIT_SECONDS = 10;
 
     private final String name;
+    private final Optional<Path> log;
     private final Process process;
     private final Writer to;
     private final BufferedReader from;
 
     /**
-     * Starts a process.
+     * Starts a JVM.
      *
      * @param jvm flags, in which {@code {name}} stands for the name
-     * @param arguments of {@link NodeProcess}
+     * @param program the class path and main class, or the jar, and the arguments
+     * @param log takes the output of a program that does not reply as {@link Conversation} does
      */
-    ChildProcess(String name, List<String> jvm, String classPath, List<String> arguments) throws IOException {
-        this(name, jvm, classPath, NodeProcess.class, arguments);
-    }
-
-    /** Starts another main class that replies as {@link Conversation} does. */
-    ChildProcess(String name, List<String> jvm, Class<?> main, List<String> arguments) throws IOException {
-        this(name, jvm, ClassPaths.own(), main, arguments);
-    }
-
-    private ChildProcess(String name, List<String> jvm, String classPath, Class<?> main, List<String> arguments)
-            throws IOException {
+    ChildProcess(String name, List<String> jvm, List<String> program, Optional<Path> log) throws IOException {
         this.name = name;
+        this.log = log;
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         jvm.forEach(flag -> command.add(flag.replace("{name}", name)));
-        command.addAll(List.of("-cp", classPath, main.getName()));
-        command.addAll(arguments);
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        command.addAll(program);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        log.ifPresent(file -> builder.redirectErrorStream(true).redirectOutput(file.toFile()));
+        process = builder.start();
         to = process.outputWriter(StandardCharsets.UTF_8);
         from = process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    /** Starts a main class that replies as {@link Conversation} does. */
+    static ChildProcess start(String name, List<String> jvm, String classPath, Class<?> main, List<String> arguments)
+            throws IOException {
+        List<String> program = new ArrayList<>(List.of("-cp", classPath, main.getName()));
+        program.addAll(arguments);
+        return new ChildProcess(name, jvm, program, Optional.empty());
+    }
+
+    /** Throws, with the log if there is one, if the process has exited. */
+    void checkAlive() throws IOException {
+        if (!process.isAlive()) {
+            throw new IOException(name + " exited" + (log.isPresent() ? ": " + Files.readString(log.get()) : ""));
+        }
     }
 
     /**
@@ -104,14 +112,11 @@ final class ChildProcess implements AutoCloseable {
         throw new IOException(name + " exited before replying to \"" + question + "\"");
     }
 
-    /** What it has used since it started. */
-    Counters counters() throws IOException {
-        return Counters.ofLine(ask("counters"));
-    }
-
-    /** Its CPU time so far, without waking it; zero where the system does not report it. */
-    Duration cpuTime() {
-        return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    /** Their total CPU time so far, without waking them; zero where the system does not report it. */
+    static Duration cpuTime(Collection<ChildProcess> processes) {
+        return processes.stream()
+                .map(child -> child.process.info().totalCpuDuration().orElse(Duration.ZERO))
+                .reduce(Duration.ZERO, Duration::plus);
     }
 
     /** What it holds after a full collection. */
@@ -146,7 +151,7 @@ final class ChildProcess implements AutoCloseable {
     public void close() {
         try {
             to.write("quit\n");
-            to.flush();
+            to.close();
             if (process.waitFor(QUIT_SECONDS, TimeUnit.SECONDS)) {
                 return;
             }

@@ -31,7 +31,7 @@ final class ClusterBenchmark {
         this.times = times;
         this.processes = processes;
         compared = ClusterUsage.compared(operation);
-        rounds = new Rounds(compared, times.maxTries());
+        rounds = new Rounds(compared, times.maxTries(), processes.calibrator());
     }
 
     /** Measures all subjects under each load, and reports what it has, even after a failure. */
@@ -71,16 +71,16 @@ final class ClusterBenchmark {
     }
 
     private void measure(List<ProcessGroup> groups, List<LoadOrder> orders) throws IOException, InterruptedException {
-        for (int round = times.prewarmSeconds() > 0 ? 0 : 1; round <= times.rounds(); round++) {
+        for (int round = times.firstRound(); round <= times.rounds(); round++) {
             double warmup = round == 0 ? 0 : times.warmupSeconds();
             double seconds = round == 0 ? times.prewarmSeconds() / orders.size() : times.seconds();
             for (LoadOrder order : orders) {
                 for (ProcessGroup group : groups) {
-                    rounds.add(round, group.label(), order.setting(), () -> group.measure(order, warmup, seconds));
-                    group.awaitIdle();
+                    rounds.add(round, group.label(), order.setting(), () -> group.takeTurn(order, warmup, seconds));
                 }
             }
         }
+        rounds.repeatDisturbed();
         // Memory comes last: a full collection shrinks the heap, which would slow the next round.
         for (LoadOrder order : orders) {
             for (ProcessGroup group : groups) {

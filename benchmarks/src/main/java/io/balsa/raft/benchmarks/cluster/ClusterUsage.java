@@ -25,6 +25,18 @@ record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) 
         return List.of(throughput(operation), P50, P99, cpu(operation), allocated(operation));
     }
 
+    /** The same for commits where the loaded processes are not just one leader. */
+    static List<String> comparedWithoutRoles() {
+        Operation commit = Operation.COMMIT;
+        return List.of(throughput(commit), P50, P99, cpu(commit), allocatedByAll(commit));
+    }
+
+    /** Removes the values that assume one loaded leader. */
+    static Map<String, Double> withoutRoles(Map<String, Double> values) {
+        values.keySet().removeIf(name -> name.contains("leader") || name.contains("follower"));
+        return values;
+    }
+
     private static String throughput(Operation operation) {
         return operation.plural() + "/s";
     }
@@ -35,6 +47,10 @@ record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) 
 
     private static String allocated(Operation operation) {
         return "bytes allocated/" + operation.label() + ", leader";
+    }
+
+    private static String allocatedByAll(Operation operation) {
+        return "bytes allocated/" + operation.label() + ", all";
     }
 
     /** What the report says about it and about what users saw. */
@@ -48,6 +64,7 @@ record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) 
         values.put("max us", load.max());
         values.put(cpu(operation), cpu / load.operations() * 1e6);
         values.put(allocated(operation), leader.allocatedBytes() / load.operations());
+        values.put(allocatedByAll(operation), sum(Counters::allocatedBytes) / load.operations());
         values.put("syncs/s, leader", leader.syncs() / load.seconds());
         for (int i = 0; i < followers.size(); i++) {
             values.put("syncs/s, follower " + (i + 1), followers.get(i).syncs() / load.seconds());
@@ -57,8 +74,8 @@ record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) 
         values.put("collections, all", sum(Counters::collections));
         values.put("collecting ms, all", sum(Counters::collectionSeconds) * 1e3);
         values.put("cores used, all", cpu / load.seconds());
-        values.put(Machine.CORES_OF_OTHERS, Math.max(0, machine.busySeconds() - cpu) / load.seconds());
-        values.put(Machine.CORES_WITHHELD, machine.stolenSeconds() / load.seconds());
+        values.put(Machine.CORES_OF_OTHERS, machine.coresOfOthers(cpu));
+        values.putAll(machine.withheld());
         return values;
     }
 

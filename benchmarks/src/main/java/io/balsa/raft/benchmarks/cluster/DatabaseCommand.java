@@ -170,7 +170,7 @@ public final class DatabaseCommand implements Callable<Integer> {
 
         private ChildProcess launch() throws IOException {
             List<String> jvm = List.of("-Xmx" + heapMib + "m", "-Djava.io.tmpdir=" + home);
-            return new ChildProcess("rocksdb-" + port, jvm, RocksProcess.class, arguments);
+            return ChildProcess.start("rocksdb-" + port, jvm, ClassPaths.own(), RocksProcess.class, arguments);
         }
 
         String ask(String request) throws IOException {

@@ -51,7 +51,7 @@ public final class FailoverCommand implements Callable<Integer> {
                     group,
                     trials + " times kill -9 of the leader, " + concurrency + " commands of " + payloadBytes
                             + " bytes outstanding");
-            Trials killings = new Trials(group.label(), setting);
+            Trials killings = new Trials(group.label(), setting, processes.calibrator());
             killings.run(trials, () -> group.failOver(order, warmupSeconds));
             killings.report().publish(processes.json(), facts);
         }

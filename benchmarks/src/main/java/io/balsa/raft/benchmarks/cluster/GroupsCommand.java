@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.cluster;
 
+import io.balsa.raft.benchmarks.load.LoadKind;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,8 +32,7 @@ import picocli.CommandLine.Spec;
 public final class GroupsCommand implements Callable<Integer> {
 
     private static final String GROUPS = "groups";
-    private static final List<String> COMPARED =
-            List.of("commits/s", ClusterUsage.P50, ClusterUsage.P99, "CPU s/million commits");
+    private static final List<String> COMPARED = ClusterUsage.comparedWithoutRoles();
 
     private enum Part {
         IDLE,
@@ -79,7 +80,16 @@ public final class GroupsCommand implements Callable<Integer> {
             names = "--concurrency",
             converter = Numbers.Positive.class,
             description = "Commands outstanding in total; raised to one per group.")
-    private int concurrency = 1000;
+    private int concurrency = 1024;
+
+    @Option(
+            names = "--load",
+            converter = LoadChoice.ClosedLoopConverter.class,
+            description = "How each host proposes: async, blocking, virtual or callbacks.")
+    private LoadKind load = LoadKind.ASYNC;
+
+    @Option(names = "--no-standalone", description = "Do not compare throughput with a standalone node.")
+    private boolean noStandalone;
 
     @Option(names = "--payload", converter = Numbers.Positive.class, description = "Command size in bytes.")
     private int payloadBytes = 256;
@@ -103,7 +113,7 @@ public final class GroupsCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final Map<String, Object> facts = new LinkedHashMap<>();
-    private final Map<String, Report> reports = new LinkedHashMap<>();
+    private final Map<String, Supplier<Report>> reports = new LinkedHashMap<>();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -114,86 +124,99 @@ public final class GroupsCommand implements Callable<Integer> {
             }
             processes.check(Subject.SOFA_JRAFT);
         }
-        List<Contender> oneGroup = builds.contenders(List.of(Subject.HOST, Subject.BALSA));
+        List<Contender> hosts = builds.contenders(List.of(Subject.HOST)).stream()
+                .map(build -> build.named(GROUPS))
+                .toList();
         try {
             if (parts.contains(Part.IDLE) || parts.contains(Part.STARTUP)) {
-                measureIdleAndStartup();
+                measureIdleAndStartup(hosts);
             }
             if (parts.contains(Part.FAILOVER)) {
-                measureFailover();
+                measureFailover(hosts);
             }
             if (parts.contains(Part.THROUGHPUT)) {
-                measureThroughput(oneGroup);
+                measureThroughput(hosts);
             }
         } finally {
-            reports.values().removeIf(report -> report.measurements().isEmpty());
-            Report.publish(reports, processes.json(), facts);
+            Map<String, Report> measured = new LinkedHashMap<>();
+            reports.forEach((name, report) -> measured.put(name, report.get()));
+            measured.values().removeIf(report -> report.measurements().isEmpty());
+            Report.publish(measured, processes.json(), facts);
         }
         return 0;
     }
 
-    private void measureIdleAndStartup() throws IOException, InterruptedException {
-        Rounds idle = reported(Part.IDLE, HostCluster.CPU, HostCluster.HEAP);
-        Rounds startup = reported(Part.STARTUP, HostCluster.ELECTED, HostCluster.HEAP);
+    private void measureIdleAndStartup(List<Contender> hosts) throws IOException, InterruptedException {
+        Rounds idle = reported(Part.IDLE, hosts, HostCluster.CPU, HostCluster.HEAP);
+        Rounds startup = reported(Part.STARTUP, hosts, HostCluster.ELECTED, HostCluster.HEAP);
         for (int count : groups) {
+            for (Contender build : hosts) {
+                try (Workplace workplace = new Workplace(processes)) {
+                    HostCluster cluster = open(workplace, build);
+                    Setting setting = prepareIdle(cluster, count);
+                    if (parts.contains(Part.IDLE)) {
+                        idle.add(1, build.label(), setting, () -> cluster.idle(settleSeconds, idleSeconds));
+                    }
+                    if (parts.contains(Part.STARTUP)) {
+                        startup.add(1, build.label(), setting, cluster::restart);
+                    }
+                }
+            }
+        }
+    }
+
+    private void measureFailover(List<Contender> hosts) throws IOException, InterruptedException {
+        Rounds rounds = reported(Part.FAILOVER, hosts, HostCluster.ELECTED);
+        for (Contender build : hosts) {
             try (Workplace workplace = new Workplace(processes)) {
-                HostCluster cluster = open(workplace);
-                Setting setting = prepareIdle(cluster, count);
-                if (parts.contains(Part.IDLE)) {
-                    idle.add(1, GROUPS, setting, () -> cluster.idle(settleSeconds, idleSeconds));
+                HostCluster cluster = open(workplace, build);
+                Setting setting = prepareIdle(cluster, Math.multiplyExact(led, Subject.HOST.processes()));
+                for (HostCluster.Signal signal : HostCluster.Signal.values()) {
+                    for (int round = 1; round <= times.rounds(); round++) {
+                        int trial = round;
+                        rounds.add(
+                                round,
+                                build.label(),
+                                setting.and("signal", signal),
+                                () -> cluster.failOver(trial, signal));
+                    }
                 }
-                if (parts.contains(Part.STARTUP)) {
-                    startup.add(1, GROUPS, setting, cluster::restart);
-                }
+                rounds.repeatDisturbed();
             }
         }
     }
 
-    private void measureFailover() throws IOException, InterruptedException {
-        Rounds rounds = reported(Part.FAILOVER, HostCluster.ELECTED);
-        try (Workplace workplace = new Workplace(processes)) {
-            HostCluster cluster = open(workplace);
-            Setting setting = prepareIdle(cluster, Math.multiplyExact(led, Subject.HOST.processes()));
-            for (HostCluster.Signal signal : HostCluster.Signal.values()) {
-                for (int round = 1; round <= times.rounds(); round++) {
-                    int trial = round;
-                    rounds.add(round, GROUPS, setting.and("signal", signal), () -> cluster.failOver(trial, signal));
-                }
-            }
+    /** Each build's cluster grows through all sizes, and warms up at each: they take different code paths. */
+    private void measureThroughput(List<Contender> hosts) throws IOException, InterruptedException {
+        List<Contender> oneGroup = new ArrayList<>(List.of(Contender.of(Subject.HOST)));
+        if (!noStandalone) {
+            oneGroup.addAll(builds.contenders(List.of(Subject.BALSA)));
         }
-    }
-
-    /** One cluster grows through all sizes, and warms up at each: they take different code paths. */
-    private void measureThroughput(List<Contender> oneGroup) throws IOException, InterruptedException {
-        Rounds rounds = new Rounds(COMPARED, times.maxTries());
-        String host = Subject.HOST.label();
-        String node = Subject.BALSA.label();
-        List<String> hosts = sofaJraft ? List.of(GROUPS, Subject.SOFA_JRAFT.label(), host) : List.of(GROUPS, host);
-        List<String> nodes = Stream.concat(Stream.of(GROUPS), oneGroup.stream().map(Contender::label))
-                .toList();
-        reports.put(
-                "throughput against a one-group host",
-                new Report(hosts, Optional.of(host), COMPARED, rounds.measurements()));
-        reports.put(
-                "throughput against a standalone node",
-                new Report(nodes, Optional.of(node), COMPARED, rounds.measurements()));
+        Rounds rounds = reportedThroughput(hosts, oneGroup);
         try (Workplace workplace = new Workplace(processes)) {
-            HostCluster cluster = open(workplace);
+            List<HostCluster> clusters = new ArrayList<>();
+            for (Contender build : hosts) {
+                clusters.add(open(workplace, build));
+            }
             List<ProcessGroup> baselines = new ArrayList<>();
             for (Contender contender : oneGroup) {
                 baselines.add(workplace.open(contender, Set.of()));
             }
             for (int count : activeCounts()) {
-                cluster.grow(count);
-                for (int round = 0; round <= times.rounds(); round++) {
-                    takeTurn(rounds, round, GROUPS, count, cluster::measure);
+                for (HostCluster cluster : clusters) {
+                    cluster.grow(count);
+                }
+                for (int round = times.firstRound(); round <= times.rounds(); round++) {
+                    for (HostCluster cluster : clusters) {
+                        takeTurn(rounds, round, cluster.label(), count, cluster::measure);
+                    }
                     if (round > 0 || count == activeCounts().first()) {
                         for (ProcessGroup baseline : baselines) {
-                            takeTurn(rounds, round, baseline.label(), count, baseline::measure);
-                            baseline.awaitIdle();
+                            takeTurn(rounds, round, baseline.label(), count, baseline::takeTurn);
                         }
                     }
                 }
+                rounds.repeatDisturbed();
             }
         }
         if (sofaJraft) {
@@ -206,7 +229,7 @@ public final class GroupsCommand implements Callable<Integer> {
         try (Workplace workplace = new Workplace(processes)) {
             PeerHosts peer = new PeerHosts(workplace);
             for (int count : activeCounts().headSet(PeerHosts.MAX_GROUPS + 1)) {
-                for (int round = 0; round <= times.rounds(); round++) {
+                for (int round = times.firstRound(); round <= times.rounds(); round++) {
                     takeTurn(
                             rounds,
                             round,
@@ -214,6 +237,7 @@ public final class GroupsCommand implements Callable<Integer> {
                             count,
                             (order, warmup, seconds) -> peer.measure(count, order, warmup, seconds));
                 }
+                rounds.repeatDisturbed();
             }
         }
     }
@@ -231,34 +255,53 @@ public final class GroupsCommand implements Callable<Integer> {
                 throws IOException, InterruptedException;
     }
 
-    /** Round 0 is the JIT warm-up. */
     private void takeTurn(Rounds rounds, int round, String subject, int count, Turn turn)
             throws IOException, InterruptedException {
         int outstanding = Math.max(concurrency, count);
-        Setting setting = Setting.of(GROUPS, count).and("concurrency", outstanding);
-        LoadOrder order =
-                new LoadOrder(setting, Operation.COMMIT, "commits " + outstanding + " " + payloadBytes, Set.of());
+        Setting setting =
+                Setting.of(GROUPS, count).and("concurrency", outstanding).and("load", load.toString());
+        LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
         double warmup = round == 0 ? 0 : times.warmupSeconds();
         double seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
-        if (seconds > 0) {
-            rounds.add(round, subject, setting, () -> withoutRoles(turn.measure(order, warmup, seconds)));
-        }
+        rounds.add(round, subject, setting, () -> ClusterUsage.withoutRoles(turn.measure(order, warmup, seconds)));
     }
 
-    /** A host is both leader and follower. */
-    private static Map<String, Double> withoutRoles(Map<String, Double> values) {
-        values.keySet().removeIf(name -> name.contains("leader") || name.contains("follower"));
-        return values;
-    }
-
-    private Rounds reported(Part part, String... shown) {
-        Rounds rounds = new Rounds(List.of(shown), 1);
-        reports.put(part.toString(), new Report(List.of(GROUPS), Optional.empty(), List.of(), rounds.measurements()));
+    private Rounds reported(Part part, List<Contender> hosts, String... shown) {
+        Rounds rounds = new Rounds(List.of(shown), times.maxTries(), processes.calibrator());
+        reports.put(
+                part.toString(),
+                () -> new Report(labels(hosts, List.of()), Optional.empty(), List.of(shown), rounds.measurements()));
         return rounds;
     }
 
-    private HostCluster open(Workplace workplace) throws IOException {
-        ProcessGroup hosts = workplace.open(GROUPS, Subject.HOST, Set.of());
+    private Rounds reportedThroughput(List<Contender> hosts, List<Contender> oneGroup) {
+        Rounds rounds = new Rounds(COMPARED, times.maxTries(), processes.calibrator());
+        List<Contender> others =
+                Contender.of(sofaJraft ? List.of(Subject.SOFA_JRAFT, Subject.HOST) : List.of(Subject.HOST));
+        reports.put(
+                "throughput against a one-group host",
+                () -> new Report(
+                        labels(hosts, others), Optional.of(Subject.HOST.label()), COMPARED, rounds.measurements()));
+        if (!noStandalone) {
+            reports.put(
+                    "throughput against a standalone node",
+                    () -> new Report(
+                            labels(hosts, oneGroup),
+                            Optional.of(Subject.BALSA.label()),
+                            COMPARED,
+                            rounds.measurements()));
+        }
+        return rounds;
+    }
+
+    private static List<String> labels(List<Contender> hosts, List<Contender> others) {
+        return Stream.concat(hosts.stream(), others.stream())
+                .map(Contender::label)
+                .toList();
+    }
+
+    private HostCluster open(Workplace workplace, Contender build) throws IOException {
+        ProcessGroup hosts = workplace.open(build, Set.of());
         if (facts.isEmpty()) {
             facts.putAll(processes.state(hosts, "commands of " + payloadBytes + " bytes; " + times));
         }

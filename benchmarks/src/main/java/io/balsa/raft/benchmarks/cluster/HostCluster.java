@@ -19,7 +19,6 @@ final class HostCluster {
     static final String HEAP = "heap KiB/replica";
     static final String ELECTED = "all have leaders ms";
 
-    private static final long PATIENCE_SECONDS = 60;
     private static final long POLL_MILLIS = 50;
 
     private static final int MAX_TRIES = 5;
@@ -45,6 +44,10 @@ final class HostCluster {
         this.hosts = hosts;
     }
 
+    String label() {
+        return hosts.label();
+    }
+
     /** Creates groups up to this count, and balances their leaders. */
     void grow(int count) throws IOException, InterruptedException {
         long start = System.nanoTime();
@@ -53,7 +56,7 @@ final class HostCluster {
         double created = millisSince(start);
         balance();
         System.out.printf(
-                "%d groups: created after %.0f ms, balanced after %.0f ms%n", count, created, millisSince(start));
+                "%s: %d created after %.0f ms, balanced after %.0f ms%n", label(), count, created, millisSince(start));
     }
 
     private void balance() throws IOException, InterruptedException {
@@ -207,9 +210,9 @@ final class HostCluster {
                     && all.stream().allMatch(condition)) {
                 return all;
             }
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(Polling.TIMEOUT_SECONDS)) {
                 throw new IllegalStateException(
-                        "not all %d groups %s after %d s: %s".formatted(groups, goal, PATIENCE_SECONDS, all));
+                        "not all %d groups %s after %d s: %s".formatted(groups, goal, Polling.TIMEOUT_SECONDS, all));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

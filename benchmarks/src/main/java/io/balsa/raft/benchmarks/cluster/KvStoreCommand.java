@@ -84,7 +84,7 @@ public final class KvStoreCommand implements Callable<Integer> {
                         + " s warm");
         facts.put("flags", processes.jvm().isEmpty() ? "none" : String.join(" ", processes.jvm()));
         facts.forEach((name, fact) -> System.out.println(name + ": " + fact));
-        Rounds rounds = new Rounds(COMPARED, MAX_TRIES);
+        Rounds rounds = new Rounds(COMPARED, MAX_TRIES, processes.calibrator());
         Setting setting = Setting.of("connections", connections).and("payload", payloadBytes);
         for (int round = 1; round <= roundCount; round++) {
             for (Map.Entry<String, Path> jar : jars.entrySet()) {
@@ -108,8 +108,8 @@ public final class KvStoreCommand implements Callable<Integer> {
     }
 
     private Map<String, Double> measure(String name, Path jar) throws IOException, InterruptedException {
-        try (KvStoreCluster cluster = new KvStoreCluster(processes)) {
-            cluster.start(name, jar);
+        try (Workplace workplace = new Workplace(processes)) {
+            KvStoreServers cluster = new KvStoreServers(workplace, name, jar);
             HttpPuts load = new HttpPuts(cluster.awaitLeader(), payloadBytes);
             LoadResult cold = load.run(connections, coldSeconds);
             load.run(connections, warmupSeconds);

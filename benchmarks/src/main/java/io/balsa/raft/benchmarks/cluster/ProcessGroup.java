@@ -18,14 +18,15 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The processes of one subject. For one thread. */
 final class ProcessGroup implements AutoCloseable {
 
-    private static final long LEADER_SECONDS = 60;
     private static final long ASK_MILLIS = 100;
     private static final long LOOK_MILLIS = 10;
     private static final long IDLE_CPU_MILLIS = ASK_MILLIS / 5;
@@ -82,7 +83,7 @@ final class ProcessGroup implements AutoCloseable {
         String name = label + "-" + id;
         NodeProcess.ServerFiles files = new NodeProcess.ServerFiles(dir.resolve(name), options.syncDelay());
         List<String> arguments = NodeProcess.arguments(subject, id, ports, files, nodeOptions);
-        processes.put(id, new ChildProcess(name, options.jvm(), classPath, arguments));
+        processes.put(id, ChildProcess.start(name, options.jvm(), classPath, NodeProcess.class, arguments));
     }
 
     /** The running processes, by id. */
@@ -100,6 +101,10 @@ final class ProcessGroup implements AutoCloseable {
         return label;
     }
 
+    String classPath() {
+        return classPath;
+    }
+
     /** The machine and the JVM, as a process under test sees them. */
     String facts() throws IOException {
         return processes.values().iterator().next().ask("facts");
@@ -115,35 +120,41 @@ final class ProcessGroup implements AutoCloseable {
         return measure(List.of(awaitLeader()), order, warmupSeconds, seconds);
     }
 
+    /** Measures, then waits for the group's background work, so that another subject can follow. */
+    Map<String, Double> takeTurn(LoadOrder order, double warmupSeconds, double seconds)
+            throws IOException, InterruptedException {
+        Map<String, Double> values = measure(order, warmupSeconds, seconds);
+        awaitIdle();
+        return values;
+    }
+
     /** Measures with a load in each of these processes. The first counts as the leader. */
     Map<String, Double> measure(List<ChildProcess> loaded, LoadOrder order, double warmupSeconds, double seconds)
             throws IOException, InterruptedException {
-        ChildProcess leader = loaded.get(0);
-        List<ChildProcess> followers = new ArrayList<>(processes.values());
-        followers.remove(leader);
+        List<ChildProcess> all = Stream.concat(loaded.stream(), processes.values().stream())
+                .distinct()
+                .toList();
         ChildProcess.askAll(loaded, order.words());
         Seconds.sleep(warmupSeconds);
         Machine before = Machine.look();
-        Counters leaderBefore = leader.counters();
-        List<Counters> followersBefore = counters(followers);
+        List<Counters> countersBefore = counters(all);
         ChildProcess.askAll(loaded, "begin");
         Seconds.sleep(seconds);
         LoadResult result = ChildProcess.askAll(loaded, "end").stream()
                 .map(LoadResult::ofLine)
                 .reduce(LoadResult::plus)
                 .orElseThrow();
-        Counters leaderUsed = leader.counters().minus(leaderBefore);
-        List<Counters> followersUsed = counters(followers);
-        for (int i = 0; i < followers.size(); i++) {
-            followersUsed.set(i, followersUsed.get(i).minus(followersBefore.get(i)));
+        List<Counters> counters = new ArrayList<>(counters(all));
+        for (int i = 0; i < all.size(); i++) {
+            counters.set(i, counters.get(i).minus(countersBefore.get(i)));
         }
         Machine used = Machine.look().since(before);
         ChildProcess.askAll(loaded, "stop");
         if (result.operations() == 0) {
             throw new IllegalStateException("no request completed in " + Seconds.format(seconds));
         }
-        Map<String, Double> values =
-                new ClusterUsage(leaderUsed, followersUsed, used).valuesWith(result, order.operation());
+        Map<String, Double> values = new ClusterUsage(counters.get(0), counters.subList(1, all.size()), used)
+                .valuesWith(result, order.operation());
         if (subject.isPeer()) {
             values.keySet().removeIf(name -> name.contains("sync")); // its syncs bypass the meter
         }
@@ -163,17 +174,13 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     private long cpuMillis() {
-        return processes.values().stream()
-                .mapToLong(process -> process.cpuTime().toMillis())
-                .sum();
+        return ChildProcess.cpuTime(processes.values()).toMillis();
     }
 
     private static List<Counters> counters(List<ChildProcess> processes) throws IOException {
-        List<Counters> counters = new ArrayList<>();
-        for (ChildProcess process : processes) {
-            counters.add(process.counters());
-        }
-        return counters;
+        return ChildProcess.askAll(processes, "counters").stream()
+                .map(Counters::ofLine)
+                .toList();
     }
 
     /** What the leader holds under this load, and the most that all processes ever held together, in MiB. */
@@ -234,18 +241,17 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     private Instant awaitFirstCommit() throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(LEADER_SECONDS)) {
+        Instant first = Polling.await("a commit of " + label, LOOK_MILLIS, () -> {
             for (ChildProcess process : processes.values()) {
                 String at = process.ask("first-commit");
                 if (!at.isEmpty()) {
-                    askAll("await-no-commit");
-                    return Instant.parse(at);
+                    return Optional.of(Instant.parse(at));
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-        }
-        throw new IOException(label + " has committed nothing for " + LEADER_SECONDS + " seconds");
+            return Optional.empty();
+        });
+        askAll("await-no-commit");
+        return first;
     }
 
     /** Has a follower stand still, without a word to anybody; the group goes on without it. */
@@ -287,16 +293,14 @@ final class ProcessGroup implements AutoCloseable {
 
     /** Waits for a process that leads. */
     ChildProcess awaitLeader() throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(LEADER_SECONDS)) {
+        return Polling.await("a leader of " + label, ASK_MILLIS, () -> {
             for (ChildProcess process : processes.values()) {
                 if (Boolean.parseBoolean(process.ask("leads"))) {
-                    return process;
+                    return Optional.of(process);
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(ASK_MILLIS);
-        }
-        throw new IOException(label + " has had no leader for " + LEADER_SECONDS + " seconds");
+            return Optional.empty();
+        });
     }
 
     /** Ends all processes; what they have written stays. */

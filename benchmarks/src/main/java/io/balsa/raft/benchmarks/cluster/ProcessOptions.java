@@ -1,5 +1,7 @@
 package io.balsa.raft.benchmarks.cluster;
 
+import io.balsa.raft.benchmarks.measure.Calibrator;
+import io.balsa.raft.benchmarks.measure.MachineCalibrator;
 import io.balsa.raft.benchmarks.node.Peers;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.support.OutputFile;
@@ -67,12 +69,17 @@ final class ProcessOptions {
      */
     Map<String, Object> state(ProcessGroup group, String work) throws IOException {
         Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("command", spec.name());
         facts.put("machine", group.facts());
         facts.put("work", work);
         facts.put("sync delay", syncDelay.toNanos() / 1000 + " us");
         facts.put("flags", jvm.isBlank() ? "none" : jvm);
         facts.forEach((name, fact) -> System.out.println(name + ": " + fact));
         return facts;
+    }
+
+    Calibrator calibrator() {
+        return new MachineCalibrator(dir);
     }
 
     Path dir() {

@@ -1,36 +1,32 @@
 package io.balsa.raft.benchmarks.cluster;
 
-import io.balsa.raft.benchmarks.load.Load;
 import io.balsa.raft.benchmarks.load.LoadKind;
-import io.balsa.raft.benchmarks.load.LoadResult;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.support.Numbers;
-import io.balsa.raft.benchmarks.support.Seconds;
-import io.balsa.raft.remote.RaftClient;
-import io.balsa.raft.remote.RemoteGroup;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code remote}: one cluster, loaded in turn from the leader's process and by a client in this process. */
+/** {@code remote}: one cluster, loaded in turn from the leader's process and by a client in a fourth process. */
 @Command(name = "remote", description = "Closed-loop commits through RaftClient, interleaved with in-process commits.")
 public final class RemoteCommand implements Callable<Integer> {
 
     private static final String REMOTE = "remote";
     private static final String IN_PROCESS = "in-process";
-    private static final String THROUGHPUT = "commits/s";
-    private static final List<String> COMPARED = List.of(THROUGHPUT, ClusterUsage.P50, ClusterUsage.P99);
+    private static final List<String> COMPARED = ClusterUsage.comparedWithoutRoles();
+
+    private record Target(Contender build, ProcessGroup cluster, ChildProcess client) {}
 
     @Option(
             names = "--concurrency",
@@ -52,6 +48,9 @@ public final class RemoteCommand implements Callable<Integer> {
     private boolean growing;
 
     @Mixin
+    private BuildOptions builds = new BuildOptions();
+
+    @Mixin
     private RoundOptions times = new RoundOptions();
 
     @Mixin
@@ -59,59 +58,51 @@ public final class RemoteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Rounds rounds = new Rounds(COMPARED, times.maxTries());
+        List<Contender> contenders = builds.contenders(List.of(growing ? Subject.BALSA_GROWING : Subject.BALSA));
+        Rounds rounds = new Rounds(COMPARED, times.maxTries(), processes.calibrator());
         try (Workplace workplace = new Workplace(processes)) {
-            ProcessGroup cluster = workplace.open(growing ? Subject.BALSA_GROWING : Subject.BALSA, Set.of());
-            Map<String, Object> facts = processes.state(cluster, (growing ? "growing log; " : "") + times);
-            cluster.askAll("endpoint");
-            try (RaftClient client = RaftClient.builder()
-                    .cluster("benchmark")
-                    .seeds(cluster.awaitLeader().ask("endpoint"))
-                    .maxPending(Collections.max(concurrency), 1 << 30)
-                    .build()) {
-                for (int outstanding : concurrency) {
-                    compare(rounds, cluster, client.group(0), outstanding);
+            List<Target> targets = new ArrayList<>();
+            List<String> labels = new ArrayList<>();
+            for (Contender build : contenders) {
+                ProcessGroup cluster = workplace.open(build, Set.of());
+                targets.add(new Target(build, cluster, workplace.startClient(cluster, Collections.max(concurrency))));
+                labels.add(build.named(REMOTE).label());
+                labels.add(build.named(IN_PROCESS).label());
+            }
+            Map<String, Object> facts =
+                    processes.state(targets.get(0).cluster(), (growing ? "growing log; " : "") + times);
+            for (int outstanding : concurrency) {
+                for (int round = times.firstRound(); round <= times.rounds(); round++) {
+                    for (Target target : targets) {
+                        takeTurns(rounds, round, target, outstanding);
+                    }
                 }
             }
-            new Report(List.of(REMOTE, IN_PROCESS), Optional.of(IN_PROCESS), COMPARED, rounds.measurements())
+            rounds.repeatDisturbed();
+            new Report(labels, Optional.of(IN_PROCESS), COMPARED, rounds.measurements())
                     .publish(processes.json(), facts);
         }
         return 0;
     }
 
-    private void compare(Rounds rounds, ProcessGroup cluster, RemoteGroup group, int outstanding)
+    private void takeTurns(Rounds rounds, int round, Target target, int outstanding)
             throws IOException, InterruptedException {
         Setting setting = Setting.of("concurrency", outstanding)
                 .and("payload", payloadBytes)
                 .and("load", load.toString());
         LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
-        for (int round = times.prewarmSeconds() > 0 ? 0 : 1; round <= times.rounds(); round++) {
-            double warmup = round == 0 ? 0 : times.warmupSeconds();
-            double seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
-            rounds.add(round, REMOTE, setting, () -> measureRemote(group, outstanding, warmup, seconds));
-            rounds.add(round, IN_PROCESS, setting, () -> {
-                Map<String, Double> values = cluster.measure(order, warmup, seconds);
-                values.keySet().retainAll(COMPARED);
-                return values;
-            });
-        }
-    }
-
-    private Map<String, Double> measureRemote(RemoteGroup group, int outstanding, double warmupSeconds, double seconds)
-            throws InterruptedException {
-        Load client = load.create(outstanding, () -> group.propose(new byte[payloadBytes]));
-        client.start();
-        Seconds.sleep(warmupSeconds);
-        client.begin();
-        Seconds.sleep(seconds);
-        LoadResult result = client.end();
-        client.stop();
-        return new TreeMap<>(Map.of(
-                THROUGHPUT,
-                result.operations() / result.seconds(),
-                ClusterUsage.P50,
-                result.p50(),
-                ClusterUsage.P99,
-                result.p99()));
+        ProcessGroup cluster = target.cluster();
+        double warmup = round == 0 ? 0 : times.warmupSeconds();
+        double seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
+        rounds.add(round, target.build().named(REMOTE).label(), setting, () -> {
+            Map<String, Double> values = cluster.measure(List.of(target.client()), order, warmup, seconds);
+            cluster.awaitIdle();
+            return ClusterUsage.withoutRoles(values);
+        });
+        rounds.add(
+                round,
+                target.build().named(IN_PROCESS).label(),
+                setting,
+                () -> ClusterUsage.withoutRoles(cluster.takeTurn(order, warmup, seconds)));
     }
 }

@@ -48,7 +48,7 @@ public final class RestartCommand implements Callable<Integer> {
                     group, trials + " restarts of all with " + entries + " entries of " + payloadBytes + " bytes");
             group.awaitLeader().ask("fill " + entries + " " + payloadBytes);
             group.askAll("catch-up");
-            Trials restarts = new Trials(group.label(), Setting.of("leaseReads", leaseReads));
+            Trials restarts = new Trials(group.label(), Setting.of("leaseReads", leaseReads), processes.calibrator());
             restarts.run(trials, group::restart);
             restarts.report().publish(processes.json(), facts);
         }

@@ -25,7 +25,7 @@ final class RoundOptions {
     @Option(
             names = "--tries",
             converter = Numbers.Positive.class,
-            description = "Maximum attempts at a round that other processes disturb.")
+            description = "Maximum consecutive attempts at a round that fails or is disturbed.")
     private int maxTries = 4;
 
     /** Shorter defaults, for a command that measures many settings. */
@@ -41,6 +41,11 @@ final class RoundOptions {
 
     int rounds() {
         return rounds;
+    }
+
+    /** Round 0 is the JIT warm-up, if there is one. */
+    int firstRound() {
+        return prewarmSeconds > 0 ? 0 : 1;
     }
 
     double seconds() {

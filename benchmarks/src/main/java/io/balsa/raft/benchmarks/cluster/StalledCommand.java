@@ -38,7 +38,7 @@ public final class StalledCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Rounds rounds = new Rounds(compared, times.maxTries());
+        Rounds rounds = new Rounds(compared, times.maxTries(), processes.calibrator());
         try (Workplace workplace = new Workplace(processes)) {
             ProcessGroup group = workplace.open(Subject.BALSA, Set.of());
             Map<String, Object> facts = processes.state(

@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.cluster;
 
+import io.balsa.raft.benchmarks.node.ClientProcess;
 import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.support.Directories;
@@ -11,12 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Owns process groups and their temporary directory until closed. */
+/** Launches the processes under test, and owns them and their temporary directory until closed. */
 final class Workplace implements AutoCloseable {
 
     private final ProcessOptions options;
     private final Path dir;
     private final List<ProcessGroup> groups = new ArrayList<>();
+    private final List<ChildProcess> others = new ArrayList<>();
 
     Workplace(ProcessOptions options) throws IOException {
         this.options = options;
@@ -35,11 +37,6 @@ final class Workplace implements AutoCloseable {
         return open(Contender.of(subject), nodeOptions);
     }
 
-    /** Starts them under another label, so that a subject can run twice. */
-    synchronized ProcessGroup open(String label, Subject subject, Set<NodeOption> nodeOptions) throws IOException {
-        return open(new Contender(label, subject, Optional.empty()), nodeOptions);
-    }
-
     synchronized ProcessGroup open(Contender contender, Set<NodeOption> nodeOptions) throws IOException {
         ProcessGroup group = new ProcessGroup(contender, dir, options, nodeOptions);
         groups.add(group);
@@ -47,8 +44,34 @@ final class Workplace implements AutoCloseable {
         return group;
     }
 
+    /** Starts a remote client of a group, on the same build. */
+    synchronized ChildProcess startClient(ProcessGroup group, int maxPending) throws IOException, InterruptedException {
+        group.askAll("endpoint");
+        List<String> arguments = List.of(group.awaitLeader().ask("endpoint"), String.valueOf(maxPending));
+        return own(ChildProcess.start(
+                group.label() + "-client", options.jvm(), group.classPath(), ClientProcess.class, arguments));
+    }
+
+    /** Starts a program that ends when its standard input closes. */
+    synchronized ChildProcess startJar(String name, Path jar, List<String> arguments) throws IOException {
+        List<String> program = new ArrayList<>(List.of("-jar", jar.toString()));
+        program.addAll(arguments);
+        return own(new ChildProcess(name, options.jvm(), program, Optional.of(dir.resolve(others.size() + ".log"))));
+    }
+
+    private ChildProcess own(ChildProcess process) {
+        others.add(process);
+        return process;
+    }
+
+    Path dir() {
+        return dir;
+    }
+
     @Override
     public synchronized void close() {
+        others.forEach(ChildProcess::close);
+        others.clear();
         groups.forEach(ProcessGroup::close);
         groups.clear();
         if (Files.exists(dir)) {

@@ -1,6 +1,8 @@
 package io.balsa.raft.benchmarks.load;
 
 import io.balsa.raft.benchmarks.support.Labels;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
@@ -24,12 +26,17 @@ public enum LoadKind {
      * @param size requests outstanding, or per second for {@link #OPEN}
      */
     public Load create(int size, Supplier<CompletableFuture<?>> operation) {
+        return this == OPEN ? new OpenLoop(size, operation) : create(Collections.nCopies(size, operation));
+    }
+
+    /** A closed-loop load that does not run yet, with a request outstanding for each operation. */
+    public Load create(List<Supplier<CompletableFuture<?>>> operations) {
         return switch (this) {
-            case ASYNC -> ThreadLoop.async(size, operation);
-            case BLOCKING -> ThreadLoop.blocking(size, operation, Thread::new);
-            case VIRTUAL -> ThreadLoop.blocking(size, operation, virtualThreads());
-            case CALLBACKS -> new ClosedLoop(size, operation);
-            case OPEN -> new OpenLoop(size, operation);
+            case ASYNC -> ThreadLoop.async(operations);
+            case BLOCKING -> ThreadLoop.blocking(operations, Thread::new);
+            case VIRTUAL -> ThreadLoop.blocking(operations, virtualThreads());
+            case CALLBACKS -> new ClosedLoop(operations);
+            case OPEN -> throw new IllegalArgumentException("an open loop needs a rate");
         };
     }
 

@@ -15,30 +15,27 @@ final class ThreadLoop implements Load {
 
     private static final long DRAIN_SECONDS = 10;
 
-    private final int concurrency;
-    private final Supplier<CompletableFuture<?>> operation;
     private final List<Thread> threads = new ArrayList<>();
     private final Latencies latencies = new Latencies();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean stopped;
 
-    private ThreadLoop(int concurrency, Supplier<CompletableFuture<?>> operation) {
-        this.concurrency = concurrency;
-        this.operation = operation;
-    }
+    private ThreadLoop() {}
 
-    /** One thread that limits its outstanding requests with a semaphore. */
-    static Load async(int concurrency, Supplier<CompletableFuture<?>> operation) {
-        ThreadLoop loop = new ThreadLoop(concurrency, operation);
-        loop.threads.add(new Thread(loop::submit));
+    /** One thread that issues the operations in turn, and keeps as many requests outstanding as there are operations. */
+    static Load async(List<Supplier<CompletableFuture<?>>> operations) {
+        ThreadLoop loop = new ThreadLoop();
+        if (!operations.isEmpty()) {
+            loop.threads.add(new Thread(() -> loop.submit(operations)));
+        }
         return loop;
     }
 
-    /** A thread for each outstanding request. */
-    static Load blocking(int concurrency, Supplier<CompletableFuture<?>> operation, ThreadFactory factory) {
-        ThreadLoop loop = new ThreadLoop(concurrency, operation);
-        for (int i = 0; i < concurrency; i++) {
-            loop.threads.add(factory.newThread(loop::submitAndWait));
+    /** A thread for each operation. */
+    static Load blocking(List<Supplier<CompletableFuture<?>>> operations, ThreadFactory factory) {
+        ThreadLoop loop = new ThreadLoop();
+        for (Supplier<CompletableFuture<?>> operation : operations) {
+            loop.threads.add(factory.newThread(() -> loop.submitAndWait(operation)));
         }
         return loop;
     }
@@ -54,12 +51,13 @@ final class ThreadLoop implements Load {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles failures
-    private void submit() {
+    private void submit(List<Supplier<CompletableFuture<?>>> operations) {
+        int concurrency = operations.size();
         Semaphore window = new Semaphore(concurrency);
-        while (!stopped) {
+        for (int next = 0; !stopped; next = (next + 1) % concurrency) {
             window.acquireUninterruptibly();
             long start = System.nanoTime();
-            operation.get().whenComplete((result, problem) -> {
+            operations.get(next).get().whenComplete((result, problem) -> {
                 latencies.record(System.nanoTime() - start);
                 if (problem != null) {
                     fail(problem);
@@ -70,7 +68,7 @@ final class ThreadLoop implements Load {
         window.acquireUninterruptibly(concurrency);
     }
 
-    private void submitAndWait() {
+    private void submitAndWait(Supplier<CompletableFuture<?>> operation) {
         while (!stopped) {
             long start = System.nanoTime();
             operation.get().join();

@@ -98,9 +98,10 @@ public final class Conversation {
             return new ClosedLoop(number, () -> server.read(policy));
         }
         byte[] command = command(Integer.parseInt(words[2]));
-        return words[0].equals("commits")
-                ? server.commits(number, command)
-                : LoadKind.valueOf(words[3]).create(number, () -> server.propose(command.clone()));
+        LoadKind kind = words[0].equals("commits") ? LoadKind.CALLBACKS : LoadKind.valueOf(words[3]);
+        return kind == LoadKind.OPEN
+                ? kind.create(number, () -> server.propose(command.clone()))
+                : kind.create(server.clients(number, command));
     }
 
     /** Has at least so many commands committed. */

@@ -4,8 +4,6 @@ import io.balsa.raft.HostStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.benchmarks.load.ClosedLoop;
-import io.balsa.raft.benchmarks.load.Load;
 import io.balsa.raft.benchmarks.load.LoadResult;
 import io.balsa.raft.benchmarks.measure.MeteredDisk;
 import io.balsa.raft.cluster.Member;
@@ -72,7 +70,7 @@ final class HostServer implements Server {
 
     /** Clients are assigned to the groups in turn, and run in the process that leads their group. */
     @Override
-    public Load commits(int concurrency, byte[] command) {
+    public List<Supplier<CompletableFuture<?>>> clients(int concurrency, byte[] command) {
         int groups = host.groups().size();
         List<Supplier<CompletableFuture<?>>> clients = new ArrayList<>();
         for (int client = 0; client < concurrency; client++) {
@@ -81,7 +79,7 @@ final class HostServer implements Server {
                 clients.add(() -> node.propose(command.clone()));
             }
         }
-        return new ClosedLoop(clients);
+        return clients;
     }
 
     @Override

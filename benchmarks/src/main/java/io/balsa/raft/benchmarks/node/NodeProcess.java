@@ -109,7 +109,7 @@ public final class NodeProcess {
                                 EventLevel.INFO, dir.resolveSibling("events-" + id + ".log"), FileRotation.USUAL)));
             case BALSA_SILENT -> new RaftServer(setup, defaults -> defaults.metrics(false));
             case HOST -> new HostServer(setup);
-            case JGROUPS_RAFT, SOFA_JRAFT -> Peers.find().orElseThrow().open(subject, setup);
+            case JGROUPS_RAFT, SOFA_JRAFT, RATIS -> Peers.find().orElseThrow().open(subject, setup);
             case NULL, SYNC_ONLY -> id == 1 ? new NullLeader(setup) : new NullFollower(setup);
         };
     }

@@ -1,10 +1,11 @@
 package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.benchmarks.load.ClosedLoop;
-import io.balsa.raft.benchmarks.load.Load;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The server inside a process under test. */
 public interface Server extends AutoCloseable {
@@ -25,9 +26,9 @@ public interface Server extends AutoCloseable {
         throw new IllegalStateException("this subject has no endpoint");
     }
 
-    /** This process's share of a closed loop with {@code concurrency} commands outstanding. */
-    default Load commits(int concurrency, byte[] command) {
-        return new ClosedLoop(concurrency, () -> propose(command.clone()));
+    /** This process's share of {@code concurrency} clients, each of which proposes copies of the command. */
+    default List<Supplier<CompletableFuture<?>>> clients(int concurrency, byte[] command) {
+        return Collections.nCopies(concurrency, () -> propose(command.clone()));
     }
 
     /** Replies to a control request that only this subject knows. */

@@ -22,6 +22,8 @@ public enum Subject {
     JGROUPS_RAFT(3),
     /** SOFAJRaft, with a growing log. */
     SOFA_JRAFT(3),
+    /** Apache Ratis, with a growing log. */
+    RATIS(3),
     /** Null replication, the speed of light: replication and sync without Raft. */
     NULL(3),
     /** One process that writes and syncs: tells whether null replication itself is any good. */
@@ -37,14 +39,14 @@ public enum Subject {
         return processes;
     }
 
-    /** Whether each process runs one {@code RaftNode} without a host. */
-    public boolean isStandaloneBalsa() {
-        return name().startsWith(BALSA.name());
+    /** Whether the processes run this library. */
+    public boolean isBalsa() {
+        return this == HOST || name().startsWith(BALSA.name());
     }
 
     /** Whether this is another Raft library. */
     public boolean isPeer() {
-        return this == JGROUPS_RAFT || this == SOFA_JRAFT;
+        return this == JGROUPS_RAFT || this == SOFA_JRAFT || this == RATIS;
     }
 
     public String label() {

@@ -7,39 +7,40 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The medians of one benchmark run, reduced to what the page shows. The fields have the names of {@code --json}. */
-record Run(String machine, String work, String baseline, List<Row> rows) {
+/**
+ * The medians of one benchmark run, reduced to what the page shows. The fields have the names of {@code --json}.
+ *
+ * @param command what measured it, which tells a {@link Scenario} from a run of commits
+ * @param baseline empty in a scenario
+ */
+record Run(String command, String machine, String work, String baseline, List<Row> rows) {
 
     static final String RATE = "commits/s";
     static final String P50 = "p50 us";
     static final String P99 = "p99 us";
     static final String CPU = "CPU s/million commits";
     static final String ALLOCATED = "bytes allocated/commit, leader";
+    static final String ALLOCATED_BY_ALL = "bytes allocated/commit, all";
 
     static final String SLOWEST = "slowest round";
     static final String FASTEST = "fastest round";
+    static final String SPREAD = "spread";
+    static final String CALIBRATED = "calibrated rounds";
 
-    private static final List<String> KEPT = List.of(
-            "subject",
-            "load",
-            "groups",
-            "concurrency",
-            "rate",
-            RATE,
-            P50,
-            P99,
-            CPU,
-            ALLOCATED,
-            SLOWEST,
-            FASTEST,
-            Rounds.DISTURBED,
-            Rounds.FAILED_TRIES);
+    private static final List<String> COMMIT_FIGURES = List.of(RATE, P50, P99, CPU, ALLOCATED, ALLOCATED_BY_ALL);
+    private static final List<String> SETTINGS =
+            List.of("load", "policy", "groups", "concurrency", "rate", "commands per group", "signal", "leaseReads");
+    private static final List<String> SUMMARY =
+            List.of("subject", SLOWEST, FASTEST, SPREAD, CALIBRATED, Rounds.DISTURBED, Rounds.FAILED_TRIES);
+    private static final List<String> GROUPS_PARTS =
+            List.of("throughput against a one-group host", "idle", "startup", "failover");
     private static final int PAYLOAD_BYTES = 256;
 
     /** One subject under one load. */
@@ -58,54 +59,101 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
             return fields.path(name).asDouble(Double.NaN);
         }
 
+        boolean isOpenLoop() {
+            return fields.has("rate");
+        }
+
         String load() {
-            String size = fields.has("rate") ? whole(value("rate")) + "/s" : whole(value("concurrency"));
+            String size = isOpenLoop() ? whole(value("rate")) + "/s" : whole(value("concurrency"));
             return kind() + ", " + size + (fields.has("groups") ? ", " + whole(value("groups")) + " groups" : "");
+        }
+
+        /** Every parameter with its name, except switches that are off. */
+        String parameters() {
+            return SETTINGS.stream()
+                    .filter(name ->
+                            fields.has(name) && !fields.get(name).asString().equals("false"))
+                    .map(name -> name + " "
+                            + (fields.get(name).isNumber()
+                                    ? whole(value(name))
+                                    : fields.get(name).asString()))
+                    .collect(Collectors.joining(", "));
         }
     }
 
-    /** Reads the data file, or what {@code cluster}, {@code open-loop}, {@code remote} or {@code groups} wrote. */
+    /** Reads the data file, or what a command wrote with {@code --json}. */
     static List<Run> read(Path file) throws IOException {
         JsonNode root = JsonMapper.shared().readTree(Files.readAllBytes(file));
-        return (root.isArray() ? root.valueStream() : Stream.of(root))
-                .map(run -> of(run, file))
-                .toList();
+        List<Run> runs = new ArrayList<>();
+        for (JsonNode run : root.isArray() ? root.valueStream().toList() : List.of(root)) {
+            String command = run.path("command").asString("");
+            List<String> parts = GROUPS_PARTS.stream().filter(run::has).toList();
+            if (parts.isEmpty()) {
+                runs.add(of(command, run, run, file));
+            }
+            parts.forEach(part -> runs.add(of("groups " + part, run, run.get(part), file)));
+        }
+        return runs;
     }
 
-    private static Run of(JsonNode run, Path file) {
-        JsonNode report = run.has("medians") ? run : run.path("throughput against a one-group host");
-        boolean standard = run.path("sync delay").asString("0 us").equals("0 us")
-                && run.path("flags").asString("none").equals("none");
+    private static Run of(String command, JsonNode facts, JsonNode report, Path file) {
+        Optional<Scenario> scenario = Scenario.of(command);
+        List<String> figures = scenario.map(Scenario::figures).orElse(COMMIT_FIGURES);
+        List<String> kept =
+                Stream.of(figures, SETTINGS, SUMMARY).flatMap(List::stream).toList();
+        boolean standard = facts.path("sync delay").asString("0 us").equals("0 us")
+                && facts.path("flags").asString("none").equals("none");
         List<Row> rows = new ArrayList<>();
         for (JsonNode median : report.path("medians")) {
             standard &= median.path("payloadBytes").asInt(median.path("payload").asInt(PAYLOAD_BYTES)) == PAYLOAD_BYTES;
             boolean otherBuild = new Row(median).subject().contains("@");
-            if (median instanceof ObjectNode fields && fields.has(RATE) && !otherBuild) {
-                summarize(report.path("rounds"), fields);
-                rows.add(new Row(fields.retain(KEPT)));
+            if (median instanceof ObjectNode fields && fields.has(figures.get(0)) && !otherBuild) {
+                summarize(report.path("rounds"), fields, figures.get(0));
+                rows.add(new Row(fields.retain(kept)));
             }
         }
         if (!standard) {
             throw new IllegalArgumentException(file + " was measured with --sync-delay, --jvm or another --payload");
         }
         String baseline = report.path("ratiosTo").asString("");
-        if (rows.stream().noneMatch(row -> row.subject().equals(baseline))) {
-            throw new IllegalArgumentException(file + " has no commit rates with a baseline");
+        if (scenario.isPresent()
+                ? rows.isEmpty()
+                : rows.stream().noneMatch(row -> row.subject().equals(baseline))) {
+            throw new IllegalArgumentException(
+                    file + " has no " + (scenario.isPresent() ? figures.get(0) : "commit rates with a baseline"));
         }
-        return new Run(run.required("machine").asString(), run.required("work").asString(), baseline, rows);
+        return new Run(
+                command,
+                facts.required("machine").asString(),
+                facts.required("work").asString(),
+                baseline,
+                rows);
     }
 
-    /** Adds the range of a median's rounds, and the number of disturbed rounds and failed tries. */
-    private static void summarize(JsonNode rounds, ObjectNode median) {
+    /** Adds to a median the range of this figure over its rounds, and the evidence for their steadiness. */
+    private static void summarize(JsonNode rounds, ObjectNode median, String figure) {
         Row row = new Row(median);
         List<Row> own = rounds.valueStream()
-                .filter(round -> round.has(RATE))
+                .filter(round -> round.has(figure))
                 .map(Row::new)
-                .filter(round ->
-                        round.subject().equals(row.subject()) && round.load().equals(row.load()))
+                .filter(round -> round.subject().equals(row.subject())
+                        && round.parameters().equals(row.parameters()))
                 .toList();
-        own.stream().mapToDouble(round -> round.value(RATE)).min().ifPresent(rate -> median.put(SLOWEST, rate));
-        own.stream().mapToDouble(round -> round.value(RATE)).max().ifPresent(rate -> median.put(FASTEST, rate));
+        if (own.isEmpty()) {
+            return;
+        }
+        double[] values = sorted(own, figure);
+        boolean isTime = figure.endsWith(" ms");
+        median.put(isTime ? FASTEST : SLOWEST, values[0]);
+        median.put(isTime ? SLOWEST : FASTEST, values[values.length - 1]);
+        // An open loop's rate is given, so only its latency can vary.
+        double spread = Steadiness.spread(row.isOpenLoop() ? sorted(own, P50) : values);
+        median.put(SPREAD, Math.round(spread * 1000) / 1000.0);
+        median.put(
+                CALIBRATED,
+                own.stream()
+                        .filter(round -> round.fields().has(Rounds.CPU_CALIBRATION))
+                        .count());
         for (String name : List.of(Rounds.DISTURBED, Rounds.FAILED_TRIES)) {
             int count = own.stream()
                     .mapToInt(round -> round.fields().path(name).asInt(0))
@@ -116,6 +164,13 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
         }
     }
 
+    private static double[] sorted(List<Row> rounds, String figure) {
+        return rounds.stream()
+                .mapToDouble(round -> round.value(figure))
+                .sorted()
+                .toArray();
+    }
+
     /** The data file, with a line for each row. */
     static String toJson(List<Run> runs) {
         return runs.stream().map(Run::toJson).collect(Collectors.joining(",\n", "[\n", "\n]\n"));
@@ -123,7 +178,7 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
 
     private String toJson() {
         JsonMapper json = JsonMapper.shared();
-        return "{\"machine\":" + json.writeValueAsString(machine)
+        return "{\"command\":" + json.writeValueAsString(command) + ",\"machine\":" + json.writeValueAsString(machine)
                 + ",\"work\":" + json.writeValueAsString(work)
                 + ",\"ratiosTo\":" + json.writeValueAsString(baseline)
                 + rows.stream()
@@ -131,12 +186,20 @@ record Run(String machine, String work, String baseline, List<Row> rows) {
                         .collect(Collectors.joining(",\n", ",\"medians\":[\n", "\n]}"));
     }
 
-    /** A row's throughput divided by the baseline's under the same load. */
-    double ratio(Row row) {
+    Optional<Scenario> scenario() {
+        return Scenario.of(command);
+    }
+
+    /** A row's setting in words. */
+    String setting(Row row) {
+        return scenario().isPresent() ? row.parameters() : row.load();
+    }
+
+    /** A row's figure divided by another subject's under the same load; NaN if there is none. */
+    double ratio(Row row, String subject, String figure) {
         return rows.stream()
-                .filter(other ->
-                        other.subject().equals(baseline) && other.load().equals(row.load()))
-                .mapToDouble(other -> row.value(RATE) / other.value(RATE))
+                .filter(other -> other.subject().equals(subject) && other.load().equals(row.load()))
+                .mapToDouble(other -> row.value(figure) / other.value(figure))
                 .findFirst()
                 .orElse(Double.NaN);
     }

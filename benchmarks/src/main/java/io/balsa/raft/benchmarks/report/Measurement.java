@@ -1,13 +1,19 @@
 package io.balsa.raft.benchmarks.report;
 
+import java.util.List;
 import java.util.Map;
 
 /**
  * One round's result for a subject and setting.
  *
  * @param values by the names that the report uses, in its order
+ * @param disturbances what failed or disturbed each try, including those that were discarded
  */
-record Measurement(String subject, Setting setting, Map<String, Double> values) {
+record Measurement(String subject, Setting setting, Map<String, Double> values, List<String> disturbances) {
+
+    Measurement(String subject, Setting setting, Map<String, Double> values) {
+        this(subject, setting, values, List.of());
+    }
 
     double value(String name) {
         return values.getOrDefault(name, Double.NaN);

@@ -12,11 +12,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reports medians across rounds and each subject's ratio to the baseline.
+ * Reports medians across rounds and each subject's ratio to the baseline and to its other builds.
  *
  * @param subjects a column for each
  * @param yardstick the subject that the others are divided by, if there is one
@@ -31,6 +32,8 @@ public record Report(
 
     private static final JsonMapper MAPPER =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+    private record Ratio(String title, String subject, String divisor) {}
 
     /**
      * Prints the table, and writes the file if one is wanted.
@@ -64,8 +67,7 @@ public record Report(
         for (Setting setting : settings()) {
             out.append(setting).append(": medians\n").append(String.format(Locale.ROOT, "  %-32s", ""));
             subjects.forEach(subject -> out.append(String.format(Locale.ROOT, " %" + width() + "s", subject)));
-            judged().forEach(subject ->
-                    out.append(String.format(Locale.ROOT, " %" + width() + "s", "ratio " + subject)));
+            ratios().forEach(ratio -> out.append(String.format(Locale.ROOT, " %" + width() + "s", ratio.title())));
             out.append('\n');
             names(setting).forEach(name -> appendRow(out, setting, name));
             out.append('\n');
@@ -74,9 +76,7 @@ public record Report(
     }
 
     private int width() {
-        return judged().stream()
-                .mapToInt(subject -> ("ratio " + subject).length())
-                .reduce(16, Math::max);
+        return ratios().stream().mapToInt(ratio -> ratio.title().length()).reduce(16, Math::max);
     }
 
     private void appendRow(StringBuilder out, Setting setting, String name) {
@@ -85,8 +85,8 @@ public record Report(
             out.append(String.format(Locale.ROOT, " %" + width() + ".2f", median(subject, setting, name)));
         }
         if (compared.contains(name)) {
-            for (String subject : judged()) {
-                out.append(String.format(Locale.ROOT, " %" + width() + ".2f", ratio(subject, setting, name)));
+            for (Ratio ratio : ratios()) {
+                out.append(String.format(Locale.ROOT, " %" + width() + ".2f", value(ratio, setting, name)));
             }
         }
         out.append('\n');
@@ -96,25 +96,40 @@ public record Report(
     byte[] json(Map<String, Object> facts) {
         List<Map<String, Object>> medians = new ArrayList<>();
         List<Map<String, Object>> ratios = new ArrayList<>();
+        List<Map<String, Object>> buildRatios = new ArrayList<>();
         for (Setting setting : settings()) {
             for (String subject : subjects) {
                 medians.add(row(subject, setting, names(setting), name -> median(subject, setting, name)));
             }
-            for (String subject : judged()) {
-                ratios.add(row(subject, setting, compared, name -> ratio(subject, setting, name)));
+            for (Ratio ratio : toBaseline()) {
+                ratios.add(row(ratio, setting));
+            }
+            for (Ratio ratio : toBuilds()) {
+                buildRatios.add(row(ratio, setting));
             }
         }
         Map<String, Object> all = new LinkedHashMap<>(facts);
         all.put("medians", medians);
         yardstick.ifPresent(name -> all.put("ratiosTo", name));
         all.put("ratios", ratios);
-        all.put(
-                "rounds",
-                measurements.stream()
-                        .map(round -> row(
-                                round.subject(), round.setting(), round.values().keySet(), round::value))
-                        .toList());
+        if (!buildRatios.isEmpty()) {
+            all.put("buildRatios", buildRatios);
+        }
+        all.put("rounds", measurements.stream().map(Report::row).toList());
         return MAPPER.writeValueAsBytes(all);
+    }
+
+    private Map<String, Object> row(Ratio ratio, Setting setting) {
+        return row(ratio.subject(), setting.and("to", ratio.divisor()), compared, name -> value(ratio, setting, name));
+    }
+
+    private static Map<String, Object> row(Measurement round) {
+        Map<String, Object> row =
+                row(round.subject(), round.setting(), round.values().keySet(), round::value);
+        if (!round.disturbances().isEmpty()) {
+            row.put("disturbances", round.disturbances());
+        }
+        return row;
     }
 
     /** Leaves out what is no number, for JSON knows none such. */
@@ -146,17 +161,28 @@ public record Report(
                 .toList();
     }
 
-    /** Those who are measured by the yardstick. */
-    private List<String> judged() {
-        return yardstick
-                .map(name -> subjects.stream()
-                        .filter(subject -> !subject.equals(name))
-                        .toList())
-                .orElse(List.of());
+    private List<Ratio> ratios() {
+        return Stream.concat(toBaseline().stream(), toBuilds().stream()).toList();
     }
 
-    private double ratio(String subject, Setting setting, String name) {
-        return median(subject, setting, name) / median(yardstick.orElseThrow(), setting, name);
+    private List<Ratio> toBaseline() {
+        return yardstick.stream()
+                .flatMap(baseline -> subjects.stream()
+                        .filter(subject -> !subject.equals(baseline))
+                        .map(subject -> new Ratio("ratio " + subject, subject, baseline)))
+                .toList();
+    }
+
+    /** Divides {@code balsa} by {@code balsa@before}, and so on. */
+    private List<Ratio> toBuilds() {
+        return subjects.stream()
+                .filter(label -> label.contains("@"))
+                .map(label -> new Ratio(label.replace("@", " / @"), label.substring(0, label.indexOf('@')), label))
+                .toList();
+    }
+
+    private double value(Ratio ratio, Setting setting, String name) {
+        return median(ratio.subject(), setting, name) / median(ratio.divisor(), setting, name);
     }
 
     /** Over the rounds that have such a value. */

@@ -1,23 +1,24 @@
 package io.balsa.raft.benchmarks.report;
 
+import io.balsa.raft.benchmarks.measure.Calibration;
+import io.balsa.raft.benchmarks.measure.Calibrator;
 import io.balsa.raft.benchmarks.measure.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
-/** Collects interleaved rounds. A failed or disturbed round is reported and repeated. */
+/**
+ * Collects interleaved rounds. A failed or {@linkplain Disturbance disturbed} round is reported and repeated.
+ *
+ * <p>Calibrations are compared with the best of the whole run, so a round can turn out to be disturbed after it was added.
+ */
 public final class Rounds {
-
-    /**
-     * What goes on beside the processes under test counts as a disturbance from here on, in cores. It cannot be less: the
-     * kernel's own threads, which write files and carry packets for the processes under test, belong to none of them, and
-     * use up to 0.27 of a core for null replication alone.
-     */
-    private static final double MAX_CORES_OF_OTHERS = 0.35;
 
     /** 1 in a round that was disturbed in every try. */
     public static final String DISTURBED = "disturbed";
@@ -25,19 +26,37 @@ public final class Rounds {
     /** The tries of a round that were discarded because a request failed. */
     public static final String FAILED_TRIES = "failed tries";
 
+    /** The slower of the CPU calibrations before and after a round. */
+    public static final String CPU_CALIBRATION = "CPU calibration ms";
+
+    private static final String SYNC_CALIBRATION = "sync calibration us";
+
     private final Collection<String> shown;
     private final int maxTries;
-    private final List<Measurement> measurements = new ArrayList<>();
+    private final Optional<Calibrator> calibrator;
+    private final List<Turn> turns = new ArrayList<>();
+    private Calibration best = new Calibration(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+    private int finalTurns;
 
     /**
-     * No measurements yet.
+     * Rounds that are judged only by the readings that their trials return.
      *
      * @param shown the values that are printed of each round
-     * @param maxTries how often a round is measured at most
+     * @param maxTries how often a round is measured in a row, at most
      */
     public Rounds(Collection<String> shown, int maxTries) {
-        this.maxTries = maxTries;
+        this(shown, maxTries, Optional.empty());
+    }
+
+    /** Rounds that also calibrate the machine around each try, and read how its CPU time was used. */
+    public Rounds(Collection<String> shown, int maxTries, Calibrator calibrator) {
+        this(shown, maxTries, Optional.of(calibrator));
+    }
+
+    private Rounds(Collection<String> shown, int maxTries, Optional<Calibrator> calibrator) {
         this.shown = shown;
+        this.maxTries = maxTries;
+        this.calibrator = calibrator;
     }
 
     /** Measures one subject. */
@@ -51,69 +70,145 @@ public final class Rounds {
         Map<String, Double> measure() throws IOException, InterruptedException;
     }
 
-    /** Adds what the trial measures; round 0 is not counted, for the compilers are still at work. */
+    /** Adds what the trial measures. Round 0 is the JIT warm-up, which is neither judged nor counted. */
     public void add(int round, String subject, Setting setting, Trial trial) throws IOException, InterruptedException {
-        Measurement measured = new Measurement(subject, setting, measure(round, subject, trial));
+        Turn turn = new Turn(round, subject, setting, () -> watch(trial));
+        turn.attempt(maxTries);
         if (round > 0) {
-            measurements.add(measured);
+            turns.add(turn);
         }
-        StringBuilder line =
-                new StringBuilder(String.format(Locale.ROOT, "round %d  %-12s  %s", round, subject, setting));
-        for (String name : shown) {
-            line.append(String.format(Locale.ROOT, "  %s %.2f", name, measured.value(name)));
-        }
-        System.out.println(line);
+        turn.print();
     }
 
     /** Adds what is not measured in each round. */
     public void note(String subject, Setting setting, Trial trial) throws IOException, InterruptedException {
-        measurements.add(new Measurement(subject, setting, measure(0, subject, trial)));
+        Turn turn = new Turn(0, subject, setting, trial);
+        turn.attempt(maxTries);
+        turns.add(turn);
     }
 
-    private Map<String, Double> measure(int round, String subject, Trial trial)
-            throws IOException, InterruptedException {
-        Map<String, Double> best = Map.of();
-        int failed = 0;
-        for (int attempt = 1; attempt <= maxTries; attempt++) {
-            try {
-                Map<String, Double> values = trial.measure();
-                if (round == 0
-                        || !(coresOfOthers(values) > MAX_CORES_OF_OTHERS)) { // true for what is not a number, too
-                    return with(values, FAILED_TRIES, failed);
-                }
-                if (best.isEmpty() || coresOfOthers(values) < coresOfOthers(best)) {
-                    best = values;
-                }
-                tell(round, subject, "other processes used %.2f cores".formatted(coresOfOthers(values)));
-            } catch (IllegalStateException e) {
-                if (attempt == maxTries && best.isEmpty()) {
-                    throw e;
-                }
-                failed++;
-                tell(round, subject, String.valueOf(e.getMessage()));
+    /**
+     * Repeats the disturbed rounds that were added since the last call, whose trials must still be able to run. A disturbance
+     * often outlasts consecutive tries.
+     */
+    public void repeatDisturbed() throws IOException, InterruptedException {
+        for (Turn turn : turns.subList(finalTurns, turns.size())) {
+            if (maxTries > 1 && turn.isDisturbed()) {
+                turn.attempt(maxTries - 1);
+                turn.print();
             }
         }
-        tell(round, subject, "the least disturbed of " + maxTries + " tries counts");
-        return with(with(best, FAILED_TRIES, failed), DISTURBED, 1);
+        finalTurns = turns.size();
     }
 
-    private static Map<String, Double> with(Map<String, Double> values, String name, int count) {
+    /** The least disturbed try of each round so far. */
+    public List<Measurement> measurements() {
+        return turns.stream().map(Turn::measurement).toList();
+    }
+
+    private Map<String, Double> watch(Trial trial) throws IOException, InterruptedException {
+        if (calibrator.isEmpty()) {
+            return trial.measure();
+        }
+        Calibration before = calibrator.get().calibrate();
+        double cpuSeconds = Machine.familyCpuSeconds();
+        Machine start = Machine.look();
+        Map<String, Double> values = new LinkedHashMap<>(trial.measure());
+        Machine used = Machine.look().since(start);
+        // A trial's own readings cover only its measured seconds, so they take precedence.
+        values.putIfAbsent(Machine.CORES_OF_OTHERS, used.coresOfOthers(Machine.familyCpuSeconds() - cpuSeconds));
+        used.withheld().forEach(values::putIfAbsent);
+        Calibration after = calibrator.get().calibrate();
+        best = best.best(before).best(after);
+        values.put(CPU_CALIBRATION, before.worst(after).cpuMillis());
+        values.put(SYNC_CALIBRATION, before.worst(after).syncMicros());
+        return values;
+    }
+
+    private Map<String, Double> againstBest(Map<String, Double> values) {
         Map<String, Double> all = new LinkedHashMap<>(values);
-        if (count > 0) {
-            all.put(name, (double) count);
+        Double cpuMillis = values.get(CPU_CALIBRATION);
+        Double syncMicros = values.get(SYNC_CALIBRATION);
+        if (cpuMillis != null && syncMicros != null) {
+            all.put(Disturbance.SLOW_CPU.reading(), cpuMillis / best.cpuMillis());
+            all.put(Disturbance.SLOW_SYNC.reading(), syncMicros / best.syncMicros());
         }
         return all;
     }
 
-    private static double coresOfOthers(Map<String, Double> values) {
-        return values.getOrDefault(Machine.CORES_OF_OTHERS, Double.NaN);
-    }
+    /** All tries of one subject in one round. */
+    private final class Turn {
 
-    private static void tell(int round, String subject, String what) {
-        System.err.println("round " + round + " of " + subject + " is disturbed: " + what);
-    }
+        private final int round;
+        private final String subject;
+        private final Setting setting;
+        private final Trial trial;
+        private final List<Map<String, Double>> completed = new ArrayList<>();
+        private final List<String> failures = new ArrayList<>();
 
-    public List<Measurement> measurements() {
-        return measurements;
+        Turn(int round, String subject, Setting setting, Trial trial) {
+            this.round = round;
+            this.subject = subject;
+            this.setting = setting;
+            this.trial = trial;
+        }
+
+        void attempt(int tries) throws IOException, InterruptedException {
+            for (int left = tries; left > 0; left--) {
+                try {
+                    Map<String, Double> values = trial.measure();
+                    completed.add(values);
+                    if (!isDisturbed()) {
+                        return;
+                    }
+                    warn(String.join("; ", Disturbance.in(againstBest(values))));
+                } catch (IllegalStateException e) {
+                    if (left == 1 && completed.isEmpty()) {
+                        throw e;
+                    }
+                    failures.add(String.valueOf(e.getMessage()));
+                    warn(String.valueOf(e.getMessage()));
+                }
+            }
+            warn("the least disturbed of " + (completed.size() + failures.size()) + " tries counts");
+        }
+
+        boolean isDisturbed() {
+            return round > 0 && Disturbance.severity(leastDisturbed()) > 1;
+        }
+
+        private Map<String, Double> leastDisturbed() {
+            return completed.stream()
+                    .map(Rounds.this::againstBest)
+                    .min(Comparator.comparingDouble(Disturbance::severity))
+                    .orElseThrow();
+        }
+
+        Measurement measurement() {
+            Map<String, Double> values = leastDisturbed();
+            if (!failures.isEmpty()) {
+                values.put(FAILED_TRIES, (double) failures.size());
+            }
+            if (isDisturbed()) {
+                values.put(DISTURBED, 1.0);
+            }
+            List<String> disturbances = new ArrayList<>(failures);
+            completed.forEach(tried -> disturbances.addAll(Disturbance.in(againstBest(tried))));
+            return new Measurement(subject, setting, values, disturbances);
+        }
+
+        void print() {
+            Measurement measured = measurement();
+            StringBuilder line =
+                    new StringBuilder(String.format(Locale.ROOT, "round %d  %-12s  %s", round, subject, setting));
+            for (String name : shown) {
+                line.append(String.format(Locale.ROOT, "  %s %.2f", name, measured.value(name)));
+            }
+            System.out.println(line);
+        }
+
+        private void warn(String what) {
+            System.err.println("round " + round + " of " + subject + " is disturbed: " + what);
+        }
     }
 }

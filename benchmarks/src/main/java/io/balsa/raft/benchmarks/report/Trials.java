@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.report;
 
+import io.balsa.raft.benchmarks.measure.Calibrator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,9 +15,10 @@ public final class Trials {
 
     private final String subject;
     private final Setting setting;
-    private final Rounds rounds = new Rounds(List.of(FIRST_COMMIT), MAX_TRIES);
+    private final Rounds rounds;
 
-    public Trials(String subject, Setting setting) {
+    public Trials(String subject, Setting setting, Calibrator calibrator) {
+        rounds = new Rounds(List.of(FIRST_COMMIT), MAX_TRIES, calibrator);
         this.subject = subject;
         this.setting = setting;
     }
@@ -34,6 +36,7 @@ public final class Trials {
                     setting,
                     () -> Map.of(FIRST_COMMIT, trial.run().toNanos() / 1e6));
         }
+        rounds.repeatDisturbed();
         double worst = rounds.measurements().stream()
                 .mapToDouble(measured -> measured.value(FIRST_COMMIT))
                 .max()

@@ -2,6 +2,7 @@ package io.balsa.raft.benchmarks.transport;
 
 import io.balsa.raft.benchmarks.measure.Allocations;
 import io.balsa.raft.benchmarks.measure.Machine;
+import io.balsa.raft.benchmarks.measure.MachineCalibrator;
 import io.balsa.raft.benchmarks.measure.ProcessUsage;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
@@ -78,7 +79,8 @@ public final class TransportBenchmark implements Callable<Integer> {
         System.out.println("machine: " + Machine.facts());
         System.out.println("work: messages, each acknowledged, " + rounds + " rounds of twice " + seconds + " s after "
                 + warmupSeconds + " s of warm-up, interleaved");
-        Rounds measured = new Rounds(COMPARED, MAX_TRIES);
+        Rounds measured =
+                new Rounds(COMPARED, MAX_TRIES, new MachineCalibrator(Path.of(System.getProperty("java.io.tmpdir"))));
         for (int round = 0; round <= rounds; round++) {
             for (int bytes : payloadBytes) {
                 for (TransportSubject subject : subjects) {
@@ -87,6 +89,7 @@ public final class TransportBenchmark implements Callable<Integer> {
                 }
             }
         }
+        measured.repeatDisturbed();
         Optional<String> yardstick =
                 Optional.of(TransportSubject.SOCKETS).filter(subjects::contains).map(TransportSubject::label);
         List<String> labels = subjects.stream().map(TransportSubject::label).toList();

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,38 @@ final class LoadTest {
 
         stop(loop);
         assertThat(asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("applicationLoads")
+    @DisplayName("over several groups gives each its share of the outstanding requests")
+    void shares(LoadKind kind) {
+        Queue<String> groups = new ConcurrentLinkedQueue<>();
+        Load load = kind.create(Stream.of("a", "b", "a")
+                .<Supplier<CompletableFuture<?>>>map(group -> () -> {
+                    groups.add(group);
+                    return ask();
+                })
+                .toList());
+
+        load.start();
+        await().until(() -> asked.size() == 3);
+
+        assertThat(groups).containsExactlyInAnyOrder("a", "a", "b");
+        stop(load);
+    }
+
+    @ParameterizedTest
+    @MethodSource("applicationLoads")
+    @DisplayName("on a host that leads no group does nothing, and stops")
+    void noShare(LoadKind kind) {
+        Load load = kind.create(List.of());
+
+        load.start();
+        load.begin();
+        stop(load);
+
+        assertThat(load.end().operations()).isZero();
     }
 
     static Stream<LoadKind> applicationLoads() {

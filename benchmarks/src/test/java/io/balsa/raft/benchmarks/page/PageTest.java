@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -19,22 +23,46 @@ import picocli.CommandLine;
 @DisplayName("The performance page")
 final class PageTest {
 
-    private static final String RESULT = """
+    private static final String MEDIANS = """
             {"machine": "2 cores", "work": "5 rounds", "sync delay": "0 us", "ratiosTo": "null", "medians": [
               {"subject": "null", "load": "async", "concurrency": 1024, "commits/s": 200000, "p50 us": 900, "p99 us": 2000},
               {"subject": "balsa", "load": "async", "concurrency": 1024, "commits/s": 123456, "p50 us": 1234, "p99 us": 9000,
-               "payloadBytes": 256, "CPU s/million commits": 2.5, "bytes allocated/commit, leader": 820.4, "max us": 1},
+               "payloadBytes": 256, "CPU s/million commits": 2.5, "bytes allocated/commit, leader": 820.4, "max us": 1,
+               "bytes allocated/commit, all": 2000},
               {"subject": "balsa@old", "load": "async", "concurrency": 1024, "commits/s": 5, "p50 us": 5, "p99 us": 5},
+              {"subject": "balsa-growing", "load": "async", "concurrency": 1024, "commits/s": 90000, "p50 us": 1800, "p99 us": 9000},
+              {"subject": "ratis", "load": "async", "concurrency": 1024, "commits/s": 30000, "p50 us": 2700, "p99 us": 9000},
               {"subject": "null", "load": "async", "concurrency": 1, "commits/s": 2000, "p50 us": 100, "p99 us": 200},
               {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 1000, "p50 us": 1000, "p99 us": 2000}],
-             "rounds": [
-              {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 900, "disturbed": 1.0},
-              {"subject": "balsa", "load": "async", "concurrency": 1, "commits/s": 1100, "disturbed": 1.0, "failed tries": 1.0},
-              {"subject": "balsa", "load": "async", "concurrency": 1, "live heap MiB": 9}]}
+            """;
+
+    private static final String RESULT = MEDIANS + "\"rounds\": ["
+            + rounds("null", 1024, 50_000, 190_000, 200_000, 210_001, 800_000)
+            + rounds("balsa", 1024, 100_000, 123_456, 300_000)
+            + rounds("balsa-growing", 1024, 90_000)
+            + rounds("ratis", 1024, 30_000)
+            + rounds("null", 1, 1900, 2000, 2100)
+            + rounds("balsa", 1, 900, 1100).replace("1100", "1100, \"failed tries\": 1.0")
+            + "{\"subject\": \"balsa\", \"load\": \"async\", \"concurrency\": 1, \"live heap MiB\": 9}]}";
+
+    private static final String GROUPS = """
+            {"command": "groups", "machine": "2 cores", "work": "3 rounds", "failover": {
+              "medians": [{"subject": "groups", "groups": 3000, "signal": "KILL", "all have leaders ms": 1200, "leaders lost": 1000}],
+              "rounds": [
+                {"subject": "groups", "groups": 3000, "signal": "KILL", "all have leaders ms": 1100, "CPU calibration ms": 20},
+                {"subject": "groups", "groups": 3000, "signal": "KILL", "all have leaders ms": 1300, "CPU calibration ms": 21},
+                {"subject": "groups", "groups": 3000, "signal": "STOP", "all have leaders ms": 9000, "CPU calibration ms": 20}]}}
             """;
 
     @TempDir
     private Path docs;
+
+    private static String rounds(String subject, int concurrency, int... rates) {
+        return IntStream.of(rates)
+                .mapToObj(rate -> "{\"subject\": \"" + subject + "\", \"load\": \"async\", \"concurrency\": "
+                        + concurrency + ", \"commits/s\": " + rate + ", \"CPU calibration ms\": 20},")
+                .collect(Collectors.joining());
+    }
 
     @BeforeEach
     void writePage() throws IOException {
@@ -56,20 +84,29 @@ final class PageTest {
     }
 
     @Test
-    @DisplayName("gets a table and a chart that its data file reproduces")
+    @DisplayName("gets tables and a chart that its data file reproduces")
     void generated() throws IOException {
         Path result = Files.writeString(docs.resolve("run.json"), RESULT);
+        Path groups = Files.writeString(docs.resolve("groups.json"), GROUPS);
 
-        int exitCode = new CommandLine(new PageCommand()).execute("--docs", docs.toString(), result.toString());
+        int exitCode = new CommandLine(new PageCommand())
+                .execute("--docs", docs.toString(), result.toString(), groups.toString());
 
         assertThat(exitCode).isZero();
         assertThat(Files.readString(docs.resolve("performance.md")))
                 .startsWith("above\n")
                 .endsWith("\nbelow\n")
-                .contains("| 1 | async, 1,024 | `null` | 200,000 |  | 1.00 | 0.9 | 2 |  |  |")
-                .contains(
-                        "| | | `balsa` | 123,000 |  | 0.62 | 1.23 | 9 | 2.5 | 820 |",
-                        "`balsa` | 1,000 | 900–1,100; disturbed: 2; failed tries: 1 | 0.50 |")
+                .containsSubsequence(
+                        PageCommand.BEGIN
+                                + "\n\n| Run | Load | Subject | Rate / `ratis` | Rate / `null` | p50 / `null` |",
+                        "| 1 | async, 1,024 | `balsa` |  | 0.62 | 1.37 |",
+                        "| 1 | async, 1,024 | `balsa-growing` | 3.00 | 0.45 | 2.00 |",
+                        "| 1 | async, 1,024 | `null` | 200,000 | 50,000–800,000 | 1.00 | 0.9 | 2 |  |  |  |",
+                        "| | | `balsa` | 123,000 | 100,000–300,000 | 0.62 | 1.23 | 9 | 2.5 | 820 | 2,000 |",
+                        "`balsa` | 1,000 | 900–1,100; failed tries: 1 | 0.50 |",
+                        "| 2 | Failure of a host | groups 3,000, signal KILL | all have leaders ms: 1,200; leaders lost: 1,000"
+                                + " | 1,100–1,300 |",
+                        "2. As run 1; 3 rounds.")
                 .doesNotContain("stale", "@old");
         assertThat(Files.readString(docs.resolve("performance.svg")))
                 .as("1,000/s is the left edge, and 1 ms the middle")
@@ -92,6 +129,31 @@ final class PageTest {
         assertThatThrownBy(() -> PageCommand.generate(docs, List.of(result)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @DisplayName("refuses an unsteady run, says why, and writes nothing")
+    @CsvSource(delimiter = '|', textBlock = """
+            "failed tries"           | "disturbed"              | balsa (async, 1): 1 of its rounds stayed disturbed
+            "CPU calibration ms": 21 | "disturbed": 1           | groups (groups 3,000, signal KILL): 1 of its rounds
+            210001                   | 285000                   | null (async, 1,024): the baseline's rounds spread by a factor of 1.50
+            "commits/s": 1900        | "max us": 1              | null (async, 1): the baseline needs at least 3 rounds
+            CPU calibration ms       | max us                   | no calibration
+            """)
+    void unsteady(String from, String to, String message) throws IOException {
+        Path result = Files.writeString(docs.resolve("run.json"), RESULT.replace(from, to));
+        Path groups = Files.writeString(docs.resolve("groups.json"), GROUPS.replace(from, to));
+        StringWriter errors = new StringWriter();
+
+        int exitCode = new CommandLine(new PageCommand())
+                .setErr(new PrintWriter(errors))
+                .execute("--docs", docs.toString(), result.toString(), groups.toString());
+
+        assertThat(exitCode).isEqualTo(1);
+        assertThat(errors.toString()).contains("Nothing was written", message);
+        assertThat(docs.resolve("performance.md")).content().contains("stale");
+        assertThat(docs.resolve("performance.json")).doesNotExist();
+        assertThat(docs.resolve("performance.svg")).doesNotExist();
     }
 
     private static void assertCurrent(Path docs) throws IOException {

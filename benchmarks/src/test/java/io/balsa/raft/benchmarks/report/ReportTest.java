@@ -60,6 +60,20 @@ final class ReportTest {
     }
 
     @Test
+    @DisplayName("divides a subject by its other build, and keeps what disturbed a round")
+    void builds() {
+        List<Measurement> rounds = List.of(
+                rate("balsa", ONE, 300),
+                new Measurement("balsa@old", ONE, Map.of("rate", 100.0), List.of("a slow disk")));
+        Report report = new Report(List.of("balsa", "balsa@old"), Optional.empty(), List.of("rate"), rounds);
+
+        JsonNode json = JsonMapper.shared().readTree(report.json(Map.of()));
+
+        assertThat(json.at("/buildRatios/0/rate").asDouble()).isEqualTo(3);
+        assertThat(json.at("/rounds/1/disturbances/0").asString()).isEqualTo("a slow disk");
+    }
+
+    @Test
     @DisplayName("leaves out what is no number, and takes the median of the rounds that have one")
     void missingNumbers() {
         JsonNode medians = report(List.of(

@@ -3,6 +3,7 @@ package io.balsa.raft.benchmarks.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.benchmarks.measure.Calibration;
 import io.balsa.raft.benchmarks.measure.Machine;
 import java.util.Iterator;
 import java.util.List;
@@ -10,13 +11,26 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("A round")
 final class RoundsTest {
 
     private static final Setting SETTING = Setting.of("concurrency", 1);
+    private static final Calibration FAST = new Calibration(20, 100);
 
     private final Rounds rounds = new Rounds(List.of("rate"), 3);
+
+    private static Rounds calibrated(int maxTries, Calibration... readings) {
+        return new Rounds(List.of("rate"), maxTries, List.of(readings).iterator()::next);
+    }
+
+    /** Has its own readings of the kernel, so that those of the real machine are not used. */
+    private static Map<String, Double> quiet(double rate) {
+        return Map.of(
+                "rate", rate, Machine.CORES_OF_OTHERS, 0.0, Machine.CORES_WITHHELD, 0.0, Machine.CORES_THROTTLED, 0.0);
+    }
 
     private static Map<String, Double> measured(double rate, double coresOfOthers) {
         return Map.of("rate", rate, Machine.CORES_OF_OTHERS, coresOfOthers);
@@ -47,6 +61,92 @@ final class RoundsTest {
                 .extracting(round -> round.value("rate"))
                 .containsExactly(2.0);
         assertThat(tries).isExhausted();
+        assertThat(rounds.measurements().get(0).values()).containsEntry(Rounds.DISTURBED, 1.0);
+    }
+
+    @ParameterizedTest(name = "{0} {1}")
+    @DisplayName("is repeated when the kernel reports that CPU time was withheld")
+    @CsvSource({
+        Machine.CORES_WITHHELD + ", 0.5, the hypervisor withheld 0.50 cores",
+        Machine.CORES_THROTTLED + ", 0.1, a CPU quota withheld 0.10 cores"
+    })
+    void repeatsWhenWithheld(String reading, double cores, String evidence) throws Exception {
+        Iterator<Map<String, Double>> tries =
+                List.of(Map.of("rate", 1.0, reading, cores), quiet(2)).iterator();
+
+        rounds.add(1, "balsa", SETTING, tries::next);
+
+        assertThat(rounds.measurements().get(0).value("rate")).isEqualTo(2);
+        assertThat(rounds.measurements().get(0).disturbances()).containsExactly(evidence);
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @DisplayName("is repeated when only a calibration shows that the machine became slow")
+    @CsvSource({
+        "40, 100, the CPU calibration took 2.00 times the run's best",
+        "20, 500, the sync calibration took 5.00 times the run's best"
+    })
+    void repeatsWhenSlow(double cpuMillis, double syncMicros, String evidence) throws Exception {
+        Rounds calibrated = calibrated(2, FAST, new Calibration(cpuMillis, syncMicros), FAST, FAST);
+
+        calibrated.add(1, "balsa", SETTING, List.of(quiet(1), quiet(2)).iterator()::next);
+
+        Measurement round = calibrated.measurements().get(0);
+        assertThat(round.values())
+                .containsEntry("rate", 2.0)
+                .containsEntry(Rounds.CPU_CALIBRATION, 20.0)
+                .doesNotContainKey(Rounds.DISTURBED);
+        assertThat(round.disturbances()).containsExactly(evidence);
+    }
+
+    @Test
+    @DisplayName("counts on a quiet virtual machine, with a shared core and some steal time")
+    void toleratesUsualNoise() throws Exception {
+        Rounds calibrated = calibrated(1, FAST, new Calibration(30, 220));
+
+        calibrated.add(
+                1,
+                "balsa",
+                SETTING,
+                () -> Map.of(
+                        Machine.CORES_OF_OTHERS,
+                        0.27,
+                        Machine.CORES_WITHHELD,
+                        0.08,
+                        Machine.CORES_THROTTLED,
+                        Double.NaN));
+
+        assertThat(calibrated.measurements().get(0).values()).doesNotContainKey(Rounds.DISTURBED);
+    }
+
+    @Test
+    @DisplayName("is marked, and repeated at the end, when a later calibration shows that the machine had been slow")
+    void judgesAgainstTheWholeRun() throws Exception {
+        Calibration slow = new Calibration(50, 100);
+        Rounds calibrated = calibrated(2, slow, slow, FAST, FAST, FAST, FAST);
+        calibrated.add(1, "null", SETTING, List.of(quiet(1), quiet(3)).iterator()::next);
+        calibrated.add(1, "balsa", SETTING, () -> quiet(2));
+        Measurement before = calibrated.measurements().get(0);
+
+        calibrated.repeatDisturbed();
+
+        assertThat(before.values()).containsEntry(Rounds.DISTURBED, 1.0);
+        assertThat(calibrated.measurements())
+                .extracting(round -> round.value("rate"))
+                .containsExactly(3.0, 2.0);
+        assertThat(calibrated.measurements().get(0).values()).doesNotContainKey(Rounds.DISTURBED);
+    }
+
+    @Test
+    @DisplayName("that stays disturbed is repeated in one final pass only, since its processes may then end")
+    void boundsTheRepeats() throws Exception {
+        AtomicInteger tries = new AtomicInteger();
+        rounds.add(1, "balsa", SETTING, () -> measured(tries.incrementAndGet(), 1.0));
+
+        rounds.repeatDisturbed();
+        rounds.repeatDisturbed();
+
+        assertThat(tries).hasValue(3 + 2);
         assertThat(rounds.measurements().get(0).values()).containsEntry(Rounds.DISTURBED, 1.0);
     }
 

@@ -18,8 +18,6 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
-import io.balsa.raft.benchmarks.load.ClosedLoop;
-import io.balsa.raft.benchmarks.load.Load;
 import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.Server;
 import io.balsa.raft.benchmarks.node.ServerSetup;
@@ -118,12 +116,12 @@ final class JraftServer implements Server {
 
     /** Clients are assigned to the groups in turn, and run in the process that leads their group. */
     @Override
-    public Load commits(int concurrency, byte[] command) {
-        return new ClosedLoop(IntStream.range(0, concurrency)
+    public List<Supplier<CompletableFuture<?>>> clients(int concurrency, byte[] command) {
+        return IntStream.range(0, concurrency)
                 .mapToObj(client -> groups.get(client % groups.size()))
                 .filter(Node::isLeader)
                 .<Supplier<CompletableFuture<?>>>map(node -> () -> propose(node, command.clone()))
-                .toList());
+                .toList();
     }
 
     @Override

@@ -14,6 +14,7 @@ public final class PeerServers implements Peers {
         return switch (subject) {
             case JGROUPS_RAFT -> new JgroupsServer(setup);
             case SOFA_JRAFT -> new JraftServer(setup);
+            case RATIS -> new RatisServer(setup);
             default -> throw new IllegalArgumentException(subject + " is not a peer");
         };
     }

@@ -29,7 +29,7 @@ final class PeersTest {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"jgroups-raft", "sofa-jraft"})
+    @ValueSource(strings = {"jgroups-raft", "sofa-jraft", "ratis"})
     @DisplayName("waits for a sync before it acknowledges, syncs on every node, and binds only to loopback")
     void durability(String peer) throws IOException, InterruptedException {
         Path trace = dir.resolve("trace");

@@ -1,0 +1,43 @@
+package io.balsa.raft.benchmarks.page;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The measurements other than commit rates that the page shows. */
+enum Scenario {
+    READS("reads", "Reads at the leader", List.of("reads/s", Run.P50, Run.P99)),
+    FAILOVER("failover", "`kill -9` of the leader", List.of("first commit ms")),
+    RESTART("restart", "Restart of all nodes", List.of("first commit ms")),
+    IDLE_HOSTS("groups idle", "Idle host", List.of("heap KiB/replica", "live heap MiB", "% of a core", "Java threads")),
+    HOST_STARTUP("groups startup", "Restart of all hosts", List.of("all have leaders ms")),
+    HOST_FAILOVER("groups failover", "Failure of a host", List.of("all have leaders ms", "leaders lost"));
+
+    private final String command;
+    private final String title;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<String> figures;
+
+    Scenario(String command, String title, List<String> figures) {
+        this.command = command;
+        this.title = title;
+        this.figures = figures;
+    }
+
+    /** The scenario that a command measures; a part of {@code groups} follows that name. */
+    static Optional<Scenario> of(String command) {
+        return Stream.of(values())
+                .filter(known -> known.command.equals(command))
+                .findFirst();
+    }
+
+    String title() {
+        return title;
+    }
+
+    /** The names of the values shown, the main one first. */
+    List<String> figures() {
+        return figures;
+    }
+}
