@@ -94,7 +94,7 @@ final class ReplayCommand implements Callable<Integer> {
             out.println(Findings.line(result));
         }
         out.flush();
-        return (result.violation().isPresent() ? Verdict.VIOLATION : Verdict.PASSED).exitCode();
+        return Verdict.of(result).exitCode();
     }
 
     private int replayHosts() {
@@ -110,7 +110,7 @@ final class ReplayCommand implements Callable<Integer> {
 
         out.println(Findings.line(result));
         out.flush();
-        return (result.violation().isPresent() ? Verdict.VIOLATION : Verdict.PASSED).exitCode();
+        return Verdict.of(result).exitCode();
     }
 
     /** The scenario in this file. */

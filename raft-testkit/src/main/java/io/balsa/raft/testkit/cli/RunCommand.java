@@ -42,6 +42,6 @@ final class RunCommand implements Callable<Integer> {
                 .ifPresent(found ->
                         out.print(Findings.of(new Failure(plan, result.events(), result.simulatedNanos(), found))));
         out.flush();
-        return (result.violation().isPresent() ? Verdict.VIOLATION : Verdict.PASSED).exitCode();
+        return Verdict.of(result).exitCode();
     }
 }

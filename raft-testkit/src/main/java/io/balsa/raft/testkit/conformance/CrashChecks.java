@@ -180,15 +180,7 @@ final class CrashChecks {
         });
         scenario.steps(fixture).subList(0, BEFORE_SECOND_SYNC_OF_TERM_3).forEach(Runnable::run);
         fixture.crash(seed);
-        fixture.store().crashAt(operation);
-        try {
-            fixture.open();
-        } catch (RuntimeException | Error e) {
-            if (!fixture.store().isHit()) {
-                throw e;
-            }
-        }
-        boolean hit = fixture.store().isHit();
+        boolean hit = Crashes.cutPowerDuring(fixture, operation, fixture::open);
         fixture.crash(seed + 1L);
         Crashes.judge(
                 fixture,

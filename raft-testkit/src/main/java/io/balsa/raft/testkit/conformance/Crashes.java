@@ -57,19 +57,19 @@ final class Crashes {
     }
 
     private static boolean crashAt(StorageFixture fixture, CrashScenario scenario, int operation, int seed) {
-        boolean hit = runUntilCut(fixture, scenario, operation);
+        scenario.prepare(fixture);
+        List<Runnable> steps = scenario.steps(fixture);
+        boolean hit = cutPowerDuring(fixture, operation, () -> steps.forEach(Runnable::run));
         fixture.crash(seed);
         judge(fixture, scenario, "When the power goes off at operation " + operation + ", seed " + seed);
         return hit;
     }
 
-    /** Returns whether the power was cut. If so, it is still off. */
-    static boolean runUntilCut(StorageFixture fixture, CrashScenario scenario, int operation) {
-        scenario.prepare(fixture);
-        List<Runnable> steps = scenario.steps(fixture);
+    /** Schedules a power cut at this operation and makes the calls. Returns whether they reached it; the power is then off. */
+    static boolean cutPowerDuring(StorageFixture fixture, int operation, Runnable calls) {
         fixture.store().crashAt(operation);
         try {
-            steps.forEach(Runnable::run);
+            calls.run();
         } catch (RuntimeException | Error e) {
             if (!fixture.store().isHit()) {
                 throw e;

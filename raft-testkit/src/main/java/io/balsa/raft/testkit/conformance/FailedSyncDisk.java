@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class FailedSyncDisk extends SyncFilterDisk {
 
-    private final Set<String> unsound = new HashSet<>();
+    private final Set<String> failed = new HashSet<>(); // the names of files whose sync has failed
 
     FailedSyncDisk(Disk disk) {
         super(disk);
@@ -20,13 +20,13 @@ final class FailedSyncDisk extends SyncFilterDisk {
 
     @Override
     void sync(String name, Sync sync) throws IOException {
-        if (unsound.contains(name)) {
+        if (failed.contains(name)) {
             return;
         }
         try {
             sync.run();
         } catch (IOException e) {
-            unsound.add(name);
+            failed.add(name);
             throw e;
         }
     }
@@ -34,17 +34,17 @@ final class FailedSyncDisk extends SyncFilterDisk {
     @Override
     public DiskFile create(String name) throws IOException {
         DiskFile created = super.create(name);
-        unsound.remove(name);
+        failed.remove(name);
         return created;
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
         super.rename(from, to);
-        if (unsound.remove(from)) {
-            unsound.add(to);
+        if (failed.remove(from)) {
+            failed.add(to);
         } else {
-            unsound.remove(to);
+            failed.remove(to);
         }
     }
 }

@@ -184,11 +184,7 @@ final class StorageFixture implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (store) {
-            Storage open = storage;
-            storage = null;
-            if (open != null) {
-                open.close();
-            }
+            closeStorage();
         }
     }
 }

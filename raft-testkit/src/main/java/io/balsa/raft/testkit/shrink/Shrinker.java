@@ -119,8 +119,8 @@ public final class Shrinker {
 
         Shrunk run() {
             reportProgress("fails");
-            for (int round = 1, before = -1; round <= MAX_ROUNDS && measure() != before && !isSpent(); round++) {
-                before = measure();
+            for (int round = 1, before = -1; round <= MAX_ROUNDS && best.size() != before && !isSpent(); round++) {
+                before = best.size();
                 reduceNetworkFaults();
                 pass("strikes", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
                 pass("errands", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
@@ -131,11 +131,6 @@ public final class Shrinker {
                 simplify();
             }
             return new Shrunk(best, result, runs, !isSpent());
-        }
-
-        /** The size that must decrease for another round to be worthwhile. */
-        private int measure() {
-            return best.size();
         }
 
         private <T> void pass(String what, List<T> all, Function<List<T>, Scenario> without) {

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.sweep;
 
+import io.balsa.raft.testkit.world.RunResult;
+
 /** The verdict on a sweep or a run, with its exit code. */
 public enum Verdict {
     /** No invariant was violated, and coverage was sufficient. */
@@ -13,6 +15,11 @@ public enum Verdict {
 
     Verdict(int exitCode) {
         this.exitCode = exitCode;
+    }
+
+    /** The verdict on a single run, to which no coverage floor applies. */
+    public static Verdict of(RunResult result) {
+        return result.violation().isPresent() ? VIOLATION : PASSED;
     }
 
     public int exitCode() {

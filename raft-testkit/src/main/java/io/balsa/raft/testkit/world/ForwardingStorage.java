@@ -17,7 +17,8 @@ import java.util.Optional;
 /** Passes every call to another storage. */
 public abstract class ForwardingStorage implements Storage {
 
-    private final Storage delegate;
+    /** Not final, because a subclass may get its storage only when it opens. */
+    protected Storage delegate;
 
     public ForwardingStorage(Storage delegate) {
         this.delegate = delegate;

@@ -9,118 +9,44 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Copies of a stored state with one component changed. */
+/** A mutable copy of a stored state, with which a faulty storage misreports one component. */
 final class AlteredState {
 
-    private AlteredState() {}
+    NodeIdentity identity;
+    Membership initialMembership;
+    HardState hardState;
+    LogPosition base;
+    LogPosition last;
+    List<LogPosition> termStarts;
+    List<LogEntry> memberships;
+    Optional<SnapshotInfo> snapshot;
+    Optional<LogPosition> promised = Optional.empty(); // defaults to the last position
 
-    static StoredState identity(StoredState s, NodeIdentity identity) {
-        return new StoredState(
-                identity,
-                s.initialMembership(),
-                s.hardState(),
-                s.base(),
-                s.last(),
-                s.termStarts(),
-                s.memberships(),
-                s.snapshot());
+    private AlteredState(StoredState state) {
+        identity = state.identity();
+        initialMembership = state.initialMembership();
+        hardState = state.hardState();
+        base = state.base();
+        last = state.last();
+        termStarts = state.termStarts();
+        memberships = state.memberships();
+        snapshot = state.snapshot();
     }
 
-    static StoredState initialMembership(StoredState s, Membership initialMembership) {
+    static StoredState of(StoredState state, Consumer<AlteredState> change) {
+        AlteredState it = new AlteredState(state);
+        change.accept(it);
         return new StoredState(
-                s.identity(),
-                initialMembership,
-                s.hardState(),
-                s.base(),
-                s.last(),
-                s.termStarts(),
-                s.memberships(),
-                s.snapshot());
-    }
-
-    static StoredState hardState(StoredState s, HardState hardState) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                hardState,
-                s.base(),
-                s.last(),
-                s.termStarts(),
-                s.memberships(),
-                s.snapshot());
-    }
-
-    static StoredState base(StoredState s, LogPosition base) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                s.hardState(),
-                base,
-                s.last(),
-                s.termStarts(),
-                s.memberships(),
-                s.snapshot());
-    }
-
-    static StoredState last(StoredState s, LogPosition last) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                s.hardState(),
-                s.base(),
-                last,
-                s.termStarts(),
-                s.memberships(),
-                s.snapshot());
-    }
-
-    static StoredState termStarts(StoredState s, List<LogPosition> starts) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                s.hardState(),
-                s.base(),
-                s.last(),
-                starts,
-                s.memberships(),
-                s.snapshot());
-    }
-
-    static StoredState memberships(StoredState s, List<LogEntry> memberships) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                s.hardState(),
-                s.base(),
-                s.last(),
-                s.termStarts(),
-                memberships,
-                s.snapshot());
-    }
-
-    static StoredState snapshot(StoredState s, Optional<SnapshotInfo> snapshot) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                s.hardState(),
-                s.base(),
-                s.last(),
-                s.termStarts(),
-                s.memberships(),
-                snapshot);
-    }
-
-    static StoredState promised(StoredState s, LogPosition promised) {
-        return new StoredState(
-                s.identity(),
-                s.initialMembership(),
-                s.hardState(),
-                s.base(),
-                s.last(),
-                s.termStarts(),
-                s.memberships(),
-                s.snapshot(),
-                promised);
+                it.identity,
+                it.initialMembership,
+                it.hardState,
+                it.base,
+                it.last,
+                it.termStarts,
+                it.memberships,
+                it.snapshot,
+                it.promised.orElse(it.last));
     }
 }

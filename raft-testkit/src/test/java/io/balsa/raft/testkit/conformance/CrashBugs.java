@@ -113,7 +113,7 @@ final class CrashBugs {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    return bugState.crashed ? AlteredState.snapshot(state, Optional.empty()) : state;
+                    return bugState.crashed ? AlteredState.of(state, it -> it.snapshot = Optional.empty()) : state;
                 }
             }),
             inMemory(
@@ -261,9 +261,9 @@ final class CrashBugs {
         return new Wrapped(fileStorage(lazy)) {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                lazy.isLazy = hasStore(disk);
+                lazy.skipsSyncs = hasStore(disk);
                 StoredState state = super.open(identity, initialMembership);
-                lazy.isLazy = false;
+                lazy.skipsSyncs = false;
                 return state;
             }
         };

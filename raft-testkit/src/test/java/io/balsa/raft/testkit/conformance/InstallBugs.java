@@ -87,7 +87,7 @@ final class InstallBugs {
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
                     boolean isInstalled = state.base().index() <= bugState.installed;
-                    return isInstalled ? state : AlteredState.base(state, LogPosition.ZERO);
+                    return isInstalled ? state : AlteredState.of(state, it -> it.base = LogPosition.ZERO);
                 }
 
                 @Override
@@ -99,7 +99,8 @@ final class InstallBugs {
             inMemory("opening-takes-the-later-term", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    return AlteredState.hardState(super.open(identity, initialMembership), bugState.hardState);
+                    return AlteredState.of(
+                            super.open(identity, initialMembership), it -> it.hardState = bugState.hardState);
                 }
 
                 @Override
@@ -130,7 +131,7 @@ final class InstallBugs {
                     LogPosition base = state.base();
                     return base.index() == 0
                             ? state
-                            : AlteredState.base(state, new LogPosition(base.index(), base.term() + 1));
+                            : AlteredState.of(state, it -> it.base = new LogPosition(base.index(), base.term() + 1));
                 }
             }),
             inMemory("compaction-needs-a-snapshot", (correct, bugState) -> new Wrapped(correct) {

@@ -3,10 +3,10 @@ package io.balsa.raft.testkit.conformance;
 import io.balsa.raft.storage.file.Disk;
 import java.io.IOException;
 
-/** A disk that ignores syncs while it is lazy. */
+/** A disk that ignores syncs while {@link #skipsSyncs} is set. */
 final class LazyDisk extends SyncFilterDisk {
 
-    boolean isLazy;
+    boolean skipsSyncs;
 
     LazyDisk(Disk disk) {
         super(disk);
@@ -14,7 +14,7 @@ final class LazyDisk extends SyncFilterDisk {
 
     @Override
     void sync(String name, Sync sync) throws IOException {
-        if (!isLazy) {
+        if (!skipsSyncs) {
             sync.run();
         }
     }

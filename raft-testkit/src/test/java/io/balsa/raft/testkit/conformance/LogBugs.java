@@ -13,6 +13,7 @@ import io.balsa.raft.storage.StoredState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /** Storage bugs in appending and truncating. */
 final class LogBugs {
@@ -45,7 +46,8 @@ final class LogBugs {
                     long firstTerm = state.termStarts().isEmpty()
                             ? 0
                             : state.termStarts().get(0).term();
-                    return AlteredState.last(state, new LogPosition(state.last().index(), firstTerm));
+                    return AlteredState.of(
+                            state, it -> it.last = new LogPosition(state.last().index(), firstTerm));
                 }
             }),
             inMemory("term-starts-are-told", (correct, bugState) -> new Wrapped(correct) {
@@ -53,7 +55,8 @@ final class LogBugs {
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
                     int terms = state.termStarts().size();
-                    return AlteredState.termStarts(state, state.termStarts().subList(0, Math.max(0, terms - 1)));
+                    return AlteredState.of(
+                            state, it -> it.termStarts = state.termStarts().subList(0, Math.max(0, terms - 1)));
                 }
             }),
             inMemory("memberships-are-told", (correct, bugState) -> new Wrapped(correct) {
@@ -61,17 +64,18 @@ final class LogBugs {
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
                     int count = state.memberships().size();
-                    return AlteredState.memberships(state, state.memberships().subList(Math.max(0, count - 1), count));
+                    return AlteredState.of(
+                            state, it -> it.memberships = state.memberships().subList(Math.max(0, count - 1), count));
                 }
             }),
             inMemory("nothing-is-promised-that-is-not-there", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    return AlteredState.promised(
+                    return AlteredState.of(
                             state,
-                            new LogPosition(
-                                    state.last().index() + 1, state.last().term()));
+                            it -> it.promised = Optional.of(new LogPosition(
+                                    state.last().index() + 1, state.last().term())));
                 }
             }),
             inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
@@ -94,7 +98,7 @@ final class LogBugs {
                     bugState.opened++;
                     return bugState.opened < 30
                             ? state
-                            : AlteredState.hardState(state, Values.notVoted(bugState.opened));
+                            : AlteredState.of(state, it -> it.hardState = Values.notVoted(bugState.opened));
                 }
             }),
             inMemory("appending-drops-what-follows", (correct, bugState) -> new Wrapped(correct) {
@@ -137,7 +141,7 @@ final class LogBugs {
                     StoredState state = super.open(identity, initialMembership);
                     List<LogPosition> starts = new ArrayList<>(state.termStarts());
                     bugState.dropped.forEach(run -> starts.add(new LogPosition(run.firstIndex(), run.term())));
-                    return AlteredState.termStarts(state, starts);
+                    return AlteredState.of(state, it -> it.termStarts = starts);
                 }
 
                 @Override
@@ -157,7 +161,7 @@ final class LogBugs {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {
                 StoredState state = super.open(identity, initialMembership);
-                return AlteredState.memberships(state, bugState.memberships);
+                return AlteredState.of(state, it -> it.memberships = bugState.memberships);
             }
 
             @Override
@@ -185,12 +189,12 @@ final class LogBugs {
         boolean any = false;
         for (EntryRun run : bugState.dropped) {
             if (run.firstIndex() > state.last().index()) {
-                storage.inner.append(recoded(run, state.last().term(), run.kind()));
+                storage.correct().append(recoded(run, state.last().term(), run.kind()));
                 any = true;
             }
         }
         bugState.dropped.clear();
-        storage.inner.sync();
+        storage.correct().sync();
         return any;
     }
 }

@@ -20,19 +20,20 @@ final class OpenBugs {
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
                     boolean isNew = state.hardState().equals(HardState.INITIAL);
-                    return isNew ? AlteredState.hardState(state, Values.notVoted(1)) : state;
+                    return isNew ? AlteredState.of(state, it -> it.hardState = Values.notVoted(1)) : state;
                 }
             }),
             inMemory("store-id-is-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    return AlteredState.identity(super.open(identity, initialMembership), identity);
+                    return AlteredState.of(super.open(identity, initialMembership), it -> it.identity = identity);
                 }
             }),
             inMemory("founding-membership-is-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    return AlteredState.initialMembership(super.open(identity, initialMembership), initialMembership);
+                    return AlteredState.of(
+                            super.open(identity, initialMembership), it -> it.initialMembership = initialMembership);
                 }
             }),
             inMemory("strangers-are-refused", (correct, bugState) -> new Wrapped(correct) {

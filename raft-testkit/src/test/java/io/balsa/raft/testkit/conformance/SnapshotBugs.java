@@ -57,7 +57,7 @@ final class SnapshotBugs {
                             bugState.reported == null && state.snapshot().isPresent() ? state : bugState.reported;
                     return bugState.reported == null
                             ? state
-                            : AlteredState.snapshot(state, bugState.reported.snapshot());
+                            : AlteredState.of(state, it -> it.snapshot = bugState.reported.snapshot());
                 }
             }),
             inMemory(

@@ -15,7 +15,7 @@ import io.balsa.raft.testkit.conformance.StorageConformance;
 import io.balsa.raft.testkit.conformance.StoragePromise;
 import io.balsa.raft.testkit.conformance.StorageUnderTest;
 import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
-import io.balsa.raft.testkit.conformance.Wrapped;
+import io.balsa.raft.testkit.world.ForwardingStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +60,7 @@ class SharedConformanceTest {
                 .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(storage)));
     }
 
-    private static final class BusyHost extends Wrapped {
+    private static final class BusyHost extends ForwardingStorage {
 
         private final SharedFileStorage host;
         private Storage other;
@@ -76,8 +76,8 @@ class SharedConformanceTest {
         public StoredState open(NodeIdentity identity, Membership initialMembership) {
             host.open(identity);
             try {
-                inner = host.group(7);
-                StoredState state = inner.open(identity, initialMembership);
+                delegate = host.group(7);
+                StoredState state = delegate.open(identity, initialMembership);
                 other = host.group(8);
                 other.open(identity, initialMembership);
                 return state;
@@ -91,13 +91,13 @@ class SharedConformanceTest {
         public void append(EntryRun run) {
             host.collect();
             other.append(EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[900])));
-            inner.append(run);
+            delegate.append(run);
         }
 
         @Override
         public boolean hasRoom() {
             host.collect();
-            return inner.hasRoom();
+            return delegate.hasRoom();
         }
 
         @Override
@@ -107,7 +107,7 @@ class SharedConformanceTest {
 
         @Override
         public Scrub scrub() {
-            return new Scrub(host.scrub(), inner.scrub().damage());
+            return new Scrub(host.scrub(), delegate.scrub().damage());
         }
 
         @Override
